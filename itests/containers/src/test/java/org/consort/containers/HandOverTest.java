@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.consort.processes.Await;
 import org.consort.processes.Program;
 import org.junit.jupiter.api.Tag;
@@ -40,9 +41,12 @@ class HandOverTest {
             Await.until("it runs", () -> Files.exists(up));
             assertFalse(Files.readString(up).contains("etc"), "the job sees the node's home");
 
-            home.run("stop").expect(0).prints("handing over jobs: j (exiting)");
+            FutureTask<Program.Result> stop = new FutureTask<>(() -> home.run("stop"));
+            new Thread(stop).start();
+            Await.until("it hands over", () -> home.log().contains("handing over jobs"));
+            home.run("start", "--wait", "90s").expect(0).prints("starting in");
+            stop.get().expect(0).prints("handing over jobs: j (exiting)");
 
-            home.run("start", "--wait", "90s").expect(0);
             job(home, "wait", "j").expect(0).prints("resumed from restart");
             job(home, "output", "j").expect(0).prints("saved");
 

@@ -205,6 +205,7 @@ public final class Container {
     private void stop(Framework framework, HandOverPhase handOver, SavePhase save) {
         boolean isSaved = true;
         try {
+            handOver.announceStop();
             if (framework.getState() == Bundle.ACTIVE) {
                 handOver.run();
             }

@@ -64,6 +64,11 @@ final class HandOverPhase {
         Files.deleteIfExists(home.resolve(HandOver.PROGRESS_FILE));
     }
 
+    /** Lets {@code consort start} see that this container is about to end. */
+    void announceStop() {
+        report("");
+    }
+
     /** Runs the hand-over. Returns when nothing is left to hand over, or after the time limit. */
     void run() {
         long beganNanos = System.nanoTime();
@@ -120,11 +125,13 @@ final class HandOverPhase {
     }
 
     private void report(String waiting, long leftSeconds) {
+        // Round the remaining time up to 10 seconds, so that the text changes only occasionally.
+        report("handing over " + waiting + " (at most " + (leftSeconds / 10 + 1) * 10 + " s more)\n");
+    }
+
+    private void report(String text) {
         try {
-            // Round the remaining time up to 10 seconds, so that the text changes only occasionally.
-            Files.writeString(
-                    home.resolve(HandOver.PROGRESS_FILE),
-                    "handing over " + waiting + " (at most " + (leftSeconds / 10 + 1) * 10 + " s more)\n");
+            Files.writeString(home.resolve(HandOver.PROGRESS_FILE), text);
         } catch (IOException e) {
             LOG.debug("the progress is only in the log", e);
         }

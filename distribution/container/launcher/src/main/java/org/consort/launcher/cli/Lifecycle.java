@@ -65,7 +65,7 @@ record Lifecycle(Path base, Path home) {
     int start(Duration wait) throws IOException {
         HomeFolders.prepare(base, home);
         long logged = log().length();
-        long pid = startUnlessRunning();
+        long pid = startUnlessRunning(wait);
         int code = CommandException.FAILED;
         try {
             code = awaitStart(pid, wait, System.out);
@@ -101,19 +101,31 @@ record Lifecycle(Path base, Path home) {
     /**
      * Starts the container unless it is already running, and returns its process ID. A file lock ensures that two
      * simultaneous commands start only one container.
+     *
+     * @param wait how long to wait for the end of a container that is stopping
      */
-    private long startUnlessRunning() throws IOException {
+    private long startUnlessRunning(Duration wait) throws IOException {
         try (FileChannel lock =
                 FileChannel.open(home.resolve("run/start.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
             Optional<ProcessHandle> running = ContainerProcess.in(home);
-            if (running.isPresent()) {
+            if (running.isPresent() && HandOver.isStopping(home)) {
+                awaitStop(running.get().pid(), wait);
+            } else if (running.isPresent()) {
                 System.out.println("already running (pid " + running.get().pid() + ") in " + home);
                 return running.get().pid();
             }
             long pid = ContainerProcess.start(base, home, List.of());
             System.out.println("starting in " + home + " (pid " + pid + ")");
             return pid;
+        }
+    }
+
+    private static void awaitStop(long pid, Duration wait) throws IOException {
+        System.out.println("waiting for pid " + pid + ", which is stopping");
+        if (!ContainerProcess.await(wait, () -> !ContainerProcess.isAlive(pid))) {
+            throw new IOException(
+                    "pid " + pid + " is still stopping, so nothing was started: try again, or use --wait");
         }
     }
 

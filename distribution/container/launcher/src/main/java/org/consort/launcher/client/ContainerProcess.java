@@ -125,7 +125,7 @@ public final class ContainerProcess {
         // Start the container through a shell, because a JVM with a child process takes 0.3 s longer to exit.
         // The trap does what nohup would, which can fail on macOS under tmux.
         List<String> command = new ArrayList<>(List.of("sh", "-c", """
-        rm -f run/shell.sock
+        rm -f run/shell.sock run/handover
         [ ! -f log/console.log ] || mv -f log/console.log log/console.1.log
         trap '' HUP
         CONSORT_BACKGROUND=yes $(command -v setsid) "$@" >log/console.log 2>&1 </dev/null &

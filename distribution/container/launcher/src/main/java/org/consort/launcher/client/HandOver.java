@@ -22,8 +22,8 @@ import org.consort.commands.Routes;
 public final class HandOver {
 
     /**
-     * The file in a container's home that describes what the hand-over is waiting for. The container rewrites it every
-     * second during the hand-over.
+     * The file in a container's home that describes what the hand-over is waiting for. It exists from the beginning of
+     * a stop, and the container rewrites it every second during the hand-over.
      */
     public static final String PROGRESS_FILE = "run/handover";
 
@@ -60,6 +60,11 @@ public final class HandOver {
                     "cannot check whether a stop would lose work: " + e.getMessage() + ". Try again, or use --force",
                     e);
         }
+    }
+
+    /** Returns true if the container that runs in this home has begun to stop. */
+    public static boolean isStopping(Path home) {
+        return Files.exists(home.resolve(PROGRESS_FILE));
     }
 
     /** Makes the container in this home skip its hand-over, or the remainder of a hand-over in progress. */
