@@ -55,7 +55,7 @@ public record SnapshotFormat(String model, int magic) {
                 throw new IOException("the snapshot of model '" + model + "' has format '" + name(found)
                         + "', but this version of the model reads '" + name(magic)
                         + (found < magic
-                                ? "': convert the data with 'consort migrate'"
+                                ? "': convert the data with 'consort migrate', and then move the old files away"
                                 : "': use the version that wrote it"));
             }
             S state = content.read(in);

@@ -110,7 +110,10 @@ final class Liveness {
         if (state == State.LEFT) {
             return isAskedToLeave || wouldLoseState
                     ? Optional.empty()
-                    : Optional.of(restartNeeded("the member has ended, although nobody asked it to leave"));
+                    : Optional.of(
+                            new Condition(
+                                    Condition.Kind.RESTART_NEEDED,
+                                    "the member has ended, although nobody asked it to leave: remove the cause, and then restart this node"));
         }
         // The application may be blocking all members. It may also let them continue, so one keeps its copy, unless a
         // full heap may have ended its thread.
