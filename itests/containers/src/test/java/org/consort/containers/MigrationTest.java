@@ -66,7 +66,8 @@ class MigrationTest extends FrozenLogFixture {
                             ? OfflineLog.read(new ReadOnlyDisk(path, bytes -> {}))
                             : OldBackup.read(
                                     new ReadOnlyDisk(path.getParent(), bytes -> {}),
-                                    path.getFileName().toString()));
+                                    path.getFileName().toString(),
+                                    Instant.EPOCH));
         }
         try (OutputStream out =
                 Files.newOutputStream(Files.createDirectories(log).resolve("backup"))) {

@@ -156,11 +156,14 @@ public final class BackupCommands {
     private Path logInHome(String group) throws IOException {
         // Otherwise root would leave files in another user's home that the container can't open.
         new TrustedPaths(ContainerHome.fromSystemProperties().base()).checkHome(home, "--home");
-        Path data = dataDirectory(home);
+        EtcFolder etc = new EtcFolder(home);
+        if (!etc.exists()) {
+            throw new IOException("no container home in " + home + ": 'consort create' makes one");
+        }
+        Path data = etc.dataDirectory();
         if (ContainerProcess.in(home).isPresent()) {
             throw new IOException("the node in " + home + " is running, so nothing was restored: stop all nodes first");
         }
-        EtcFolder etc = new EtcFolder(home);
         for (String pid : etc.startingWith("org.consort.group")) {
             if (group.equals(etc.read(pid).get("name"))) {
                 return data.resolve("log-" + group);
@@ -168,17 +171,6 @@ public final class BackupCommands {
         }
         throw new IOException("group '" + group + "' is not configured in " + home
                 + ": configure it, or choose another one with --group");
-    }
-
-    /** Returns the data directory that the container in a home is configured with. */
-    public static Path dataDirectory(Path home) throws IOException {
-        Map<String, String> framework =
-                new ContainerHome(ContainerHome.fromSystemProperties().base(), home).frameworkSettings();
-        String data = System.getProperty("consort.data", "data");
-        for (String option : ContainerProcess.userOptions(home)) {
-            data = option.startsWith("-Dconsort.data=") ? option.split("=", 2)[1] : data;
-        }
-        return home.resolve(framework.getOrDefault("consort.data", data));
     }
 
     private void log(CommandLine line) throws IOException {
@@ -255,7 +247,10 @@ public final class BackupCommands {
     private SavedState readFormat1(Path path) throws IOException {
         return Files.isDirectory(path)
                 ? OfflineLog.read(new ReadOnlyDisk(path, readBytes::addAndGet))
-                : OldBackup.read(new ReadOnlyDisk(folderOf(path), readBytes::addAndGet), path.toString());
+                : OldBackup.read(
+                        new ReadOnlyDisk(folderOf(path), readBytes::addAndGet),
+                        path.toString(),
+                        Files.getLastModifiedTime(path).toInstant());
     }
 
     private void convert(Migration migration, CommandLine line) throws IOException {

@@ -234,7 +234,7 @@ class BackupCommandsTest {
         assertContains("eHh4".repeat(200_000), run(0, "log", "export", log("old")));
         assertContains("c2F2ZWQ=", run(0, "log", "export", log("old"), "--until", last - 1));
         run(0, "log", "export", log("old"), "--until", last, "--to", folder.resolve("export"));
-        assertContains("from a log, whose data may be older", run(0, "log", "verify", folder.resolve("export")));
+        assertContains("but its data may be older", run(0, "log", "verify", folder.resolve("export")));
         assertContains(
                 "partial: it lacks the entries after index " + (last - 1),
                 run(0, "log", "export", folder.resolve("export"), "--until", last - 1, "--to", folder.resolve("cut")));

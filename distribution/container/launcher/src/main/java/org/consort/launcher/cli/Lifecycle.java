@@ -22,7 +22,6 @@ import org.consort.commands.CommandException;
 import org.consort.commands.CommandLine;
 import org.consort.commands.Json;
 import org.consort.internal.ClientConnection;
-import org.consort.launcher.BackupCommands;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
@@ -160,7 +159,7 @@ record Lifecycle(Path base, Path home) {
         }
         stop(force, drops);
         if (drops) {
-            SavedStates.drop(BackupCommands.dataDirectory(home));
+            SavedStates.drop(new EtcFolder(home).dataDirectory());
         }
     }
 

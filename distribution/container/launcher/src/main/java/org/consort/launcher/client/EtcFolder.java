@@ -23,6 +23,7 @@ public record EtcFolder(Path home) {
 
     private static final String SUFFIX = ".cfg";
     private static final String FRAMEWORK = "container.properties";
+    private static final String DATA = "consort.data";
 
     /** Whether this home has an {@code etc} folder. */
     public boolean exists() {
@@ -51,6 +52,17 @@ public record EtcFolder(Path home) {
     /** Reads {@code container.properties}. */
     public ConfigurationText framework() throws IOException {
         return parse(folder().resolve(FRAMEWORK), systemVariables());
+    }
+
+    /** Returns the data directory of a container that is started from here. */
+    public Path dataDirectory() throws IOException {
+        ConfigurationText framework = framework();
+        Optional<String> mistake = framework.mistake();
+        if (mistake.isPresent()) {
+            throw new IOException(folder().resolve(FRAMEWORK) + " " + mistake.get());
+        }
+        String option = systemVariables().getOrDefault(DATA, System.getProperty(DATA, "data"));
+        return home.resolve(framework.values().getOrDefault(DATA, option));
     }
 
     private Map<String, String> systemVariables() throws IOException {

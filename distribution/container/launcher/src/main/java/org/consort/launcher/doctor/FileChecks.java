@@ -19,11 +19,13 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.consort.GroupSettings;
 import org.consort.host.JvmNodeFactory;
+import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.internal.PrivateFile;
 import org.consort.internal.TokenFile;
 import org.consort.internal.osgi.ConfigurationText;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
+import org.consort.launcher.migration.Migration;
 import org.consort.node.GroupConfiguration;
 import org.consort.node.NodeConfigurationReader;
 import org.consort.spi.Settings;
@@ -53,7 +55,29 @@ final class FileChecks {
         files.secrets();
         files.loopback();
         files.checkClock();
+        // The directory of the logs is known only if the container's files are right.
+        if (!node.runs() && files.found.isEmpty() && Files.exists(node.home().resolve("etc/container.properties"))) {
+            files.checkLogs();
+        }
         return files.found;
+    }
+
+    private void checkLogs() throws IOException {
+        Path data = new EtcFolder(node.home()).dataDirectory();
+        for (CheckedNode.Group group : node.groups()) {
+            Path log = data.resolve("log-" + group.name());
+            try {
+                if (Files.isDirectory(log) && Migration.isNeeded(new ReadOnlyDisk(log, bytes -> {}))) {
+                    found.add(
+                            new Finding(
+                                    log + " has format 1, so the node would refuse it",
+                                    "convert the logs with 'consort migrate', and then move them away (docs/operations/backup.md)"));
+                }
+            } catch (IOException e) {
+                found.add(new Finding(
+                        log + " can't be read: " + e.getMessage(), "see docs/operations/durable-groups.md"));
+            }
+        }
     }
 
     private void checkSpace() throws IOException {

@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.wire.Entries;
 import org.consort.host.durable.backup.BackupFile;
 import org.consort.host.durable.backup.BackupLabel;
 import org.consort.host.durable.backup.OfflineModel;
 import org.consort.host.durable.backup.SavedState;
+import org.consort.host.durable.storage.SnapshotFile;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.ModelVersion;
 import org.consort.host.kernel.log.VersionLevels;
@@ -52,6 +55,26 @@ public final class Migration {
         latestIndex = copies.indexOf(latestOf(copies));
         others = new ArrayList<>(copies);
         latest = others.remove(latestIndex);
+    }
+
+    /**
+     * Returns true if a node would refuse the log in this directory until it is converted.
+     *
+     * @throws IOException if a snapshot can't be read
+     */
+    public static boolean isNeeded(Disk log) throws IOException {
+        AtomicBoolean isOld = new AtomicBoolean();
+        GroupSnapshot.ModelReader check = (model, part) -> {
+            if (model.equals(SERVICES) && OldServices.isOld(part)) {
+                isOld.set(true);
+            }
+        };
+        for (String file : log.names()) {
+            if (file.matches("\\d+-\\d+\\.snapshot")) {
+                SnapshotFile.read(log, file, in -> GroupSnapshot.read(in, check));
+            }
+        }
+        return isOld.get();
     }
 
     /** Returns the position, among the given states, of the one that {@link #convert} converts. */

@@ -25,9 +25,10 @@ public final class OldBackup {
     /**
      * Verifies and reads a file. It may also be what this version's {@code log export} has made of an old log.
      *
+     * @param modified when the file was last modified, which is all that is known about the age of its data
      * @throws IOException if the file is damaged
      */
-    public static SavedState read(Disk disk, String file) throws IOException {
+    public static SavedState read(Disk disk, String file, Instant modified) throws IOException {
         BackupFile.verify(disk, file);
         try (InputStream in = new BufferedInputStream(disk.open(file))) {
             String group = BackupFile.readGroup(in);
@@ -48,7 +49,7 @@ public final class OldBackup {
                     use.read(StreamFraming.from(again));
                 }
             };
-            BackupLabel label = new BackupLabel(Instant.now(), true, omitted);
+            BackupLabel label = new BackupLabel(modified, true, omitted);
             return new SavedState(group, Optional.of(label), snapshot, head.get(), tail, List.of(), Long.MAX_VALUE);
         }
     }

@@ -3,6 +3,7 @@ package org.consort.launcher.migration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
@@ -36,6 +38,13 @@ final class OldServices implements StateMachine {
     private final Map<String, OldService> services = new TreeMap<>();
     private List<MemberId> present = List.of();
     private long index;
+
+    /** Returns true if a snapshot of the model has format 1. */
+    static boolean isOld(InputStream snapshot) throws IOException {
+        return Arrays.equals(
+                snapshot.readNBytes(Integer.BYTES),
+                new ByteWriter().putInt(FORMAT).toBytes());
+    }
 
     @Override
     public void restore(InputStream stream) throws IOException {

@@ -10,7 +10,7 @@ import org.consort.spi.ByteWriter;
  * The metadata of a backup: when it was taken, and whether it is partial.
  *
  * @param time when the backup was written, by the clock of the machine that wrote it. It is stored in milliseconds
- * @param isExport whether the backup was made from a log, whose last entry may be much older than this time
+ * @param isExport whether the backup was made from a log or another file, whose data may be much older than this time
  * @param omitted what a partial backup lacks, as a phrase for operators; empty if the backup is complete
  */
 public record BackupLabel(Instant time, boolean isExport, String omitted) {
@@ -41,8 +41,8 @@ public record BackupLabel(Instant time, boolean isExport, String omitted) {
         Instant seconds = time.truncatedTo(ChronoUnit.SECONDS);
         String partial = "partial: it lacks " + omitted;
         return isExport
-                ? "exported at " + seconds + " from a log, whose data may be older"
-                        + (isPartial() ? ", and " + partial : "")
+                ? "exported at " + seconds + ", but its data may be older"
+                        + (isPartial() ? ", and it is " + partial : "")
                 : "taken at " + seconds + ", and " + (isPartial() ? partial : "complete");
     }
 

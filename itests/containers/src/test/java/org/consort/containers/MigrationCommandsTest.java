@@ -1,0 +1,45 @@
+package org.consort.containers;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what the commands tell an operator about files of format 1. */
+@Tag("full")
+class MigrationCommandsTest {
+
+    private static final Path FORMATS = Path.of("src/test/resources/formats");
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void doctor_accepts_a_log_of_format_2_but_not_one_of_format_1() throws Exception {
+        homeWithLogOf("0a8d3a74e").run("doctor").expect(0);
+        homeWithLogOf("fd3a8460").run("doctor").expect(1).prints("consort migrate");
+    }
+
+    @Test
+    void converted_backup_has_the_time_of_the_old_file() throws Exception {
+        String taken = "2020-02-03T04:05:06Z";
+        Path old = Files.copy(FORMATS.resolve("fd3a8460/backup"), folder.resolve("old"));
+        Files.setLastModifiedTime(old, FileTime.from(Instant.parse(taken)));
+
+        ConsortScript.program("migrate", old, "--to", folder.resolve("new"))
+                .run()
+                .expect(0)
+                .prints(taken);
+    }
+
+    private TestHome homeWithLogOf(String commit) throws Exception {
+        TestHome home = TestHome.make(folder.resolve(commit), "a").get(0);
+        FrozenLogFixture.copy(
+                FORMATS.resolve(commit).resolve(FrozenLogFixture.LOG),
+                home.folder().resolve("data/log-" + TestHome.GROUP));
+        return home;
+    }
+}
