@@ -53,6 +53,21 @@ class ProcessesTest extends ContainerFixture {
     }
 
     @Test
+    void stop_works_although_the_container_sees_its_home_under_another_path() throws Exception {
+        TestHome home = make("a").get(0);
+        Path inner = Files.createDirectory(folder.resolve("inner"));
+        String mount = "mount --bind \"$OUTER\" \"$CONSORT_HOME\"; \"$0\" start --wait 60; \"$0\" db create t";
+        ConsortScript.program()
+                .prefix("env", "unshare", "--mount", "sh", "-ec", mount)
+                .env("OUTER", home.folder())
+                .env("CONSORT_HOME", inner)
+                .run()
+                .expect(0);
+
+        home.run("stop").expect(0).prints("stopped");
+    }
+
+    @Test
     void status_times_out_if_the_container_does_not_respond() throws Exception {
         TestHome home = make("a").get(0);
         home.run("start").expect(0);

@@ -34,9 +34,10 @@ public record SavedStates(Path home) {
     }
 
     private void checkRoom(String group, Path folder, long neededBytes) throws IOException {
+        Path seen = Path.of(containerRoot() + folder);
         try {
             // The folder is not created here, because root may run this command for another user's container.
-            Path existing = Files.exists(folder) ? folder : folder.resolve("..").normalize();
+            Path existing = Files.exists(seen) ? seen : seen.resolve("..").normalize();
             Files.delete(Files.createTempFile(existing, "probe", ""));
             if (existing.toFile().getUsableSpace() < neededBytes) {
                 throw new IOException("it needs " + (neededBytes >> 10) + " KiB of free space");
@@ -47,6 +48,14 @@ public record SavedStates(Path home) {
                             + " in " + folder + " (" + e + "). Correct that, or stop it with --drop-state",
                     e);
         }
+    }
+
+    /** Returns the prefix that leads to the container's paths, because it may have other mounts than this command. */
+    private String containerRoot() throws IOException {
+        return ContainerProcess.in(home)
+                .map(process -> "/proc/" + process.pid() + "/root")
+                .filter(root -> Files.isDirectory(Path.of(root)))
+                .orElse("");
     }
 
     /** Returns true if the stopping container has failed to save a state. */
