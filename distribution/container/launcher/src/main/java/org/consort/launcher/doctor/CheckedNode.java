@@ -20,6 +20,7 @@ import org.consort.spi.Settings;
  * The node that is checked, as its files describe it.
  *
  * @param home the node's home folder
+ * @param data the node's data directory
  * @param name the node's name
  * @param runs whether the node's container is running
  * @param groups the configured groups
@@ -27,7 +28,13 @@ import org.consort.spi.Settings;
  * @param http the port of the HTTP API; empty if none is configured
  */
 record CheckedNode(
-        Path home, String name, boolean runs, List<Group> groups, Map<String, Port> transports, Optional<Port> http) {
+        Path home,
+        Path data,
+        String name,
+        boolean runs,
+        List<Group> groups,
+        Map<String, Port> transports,
+        Optional<Port> http) {
 
     private static final String HTTP = "org.consort.http";
 
@@ -134,15 +141,24 @@ record CheckedNode(
      * first seed.
      */
     boolean hasState(Group group) {
-        String[] files = home.resolve("data/log-" + group.name())
+        String[] files = data.resolve("log-" + group.name())
                 .toFile()
                 .list((folder, name) -> name.matches(".*\\.snapshot|saved-.*|backup"));
         return files != null && files.length > 0;
     }
 
-    private static Map<String, String> withLastStack(Map<String, String> configured, Path home) {
+    private static Path dataDirectory(EtcFolder etc) {
         try {
-            return GroupConfiguration.atStart(configured, home.resolve("data"));
+            return etc.dataDirectory();
+        } catch (IOException e) {
+            // Assume the default here, because FileChecks reports the mistake in container.properties.
+            return etc.home().resolve("data");
+        }
+    }
+
+    private static Map<String, String> withLastStack(Map<String, String> configured, Path data) {
+        try {
+            return GroupConfiguration.atStart(configured, data);
         } catch (IllegalArgumentException e) {
             // Ignore the invalid settings here, because FileChecks reports them.
             return configured;
@@ -158,9 +174,10 @@ record CheckedNode(
 
     static CheckedNode of(Path home, Optional<ProcessHandle> process) throws IOException {
         EtcFolder etc = new EtcFolder(home);
+        Path data = dataDirectory(etc);
         List<Group> groups = new ArrayList<>();
         for (String file : etc.startingWith("org.consort.group-")) {
-            Map<String, String> settings = new TreeMap<>(withLastStack(etc.read(file), home));
+            Map<String, String> settings = new TreeMap<>(withLastStack(etc.read(file), data));
             resolvePaths(settings, home);
             groups.add(Group.of(file, settings));
         }
@@ -179,6 +196,7 @@ record CheckedNode(
                     "bind", settings.getOrDefault("host", "127.0.0.1"), "port", settings.getOrDefault("port", "7880"));
             http = Optional.of(new Port(HTTP, "http", port));
         }
-        return new CheckedNode(home, name, process.isPresent(), List.copyOf(groups), Map.copyOf(transports), http);
+        return new CheckedNode(
+                home, data, name, process.isPresent(), List.copyOf(groups), Map.copyOf(transports), http);
     }
 }

@@ -55,17 +55,15 @@ final class FileChecks {
         files.secrets();
         files.loopback();
         files.checkClock();
-        // The directory of the logs is known only if the container's files are right.
-        if (!node.runs() && files.found.isEmpty() && Files.exists(node.home().resolve("etc/container.properties"))) {
+        if (!node.runs()) {
             files.checkLogs();
         }
         return files.found;
     }
 
-    private void checkLogs() throws IOException {
-        Path data = new EtcFolder(node.home()).dataDirectory();
+    private void checkLogs() {
         for (CheckedNode.Group group : node.groups()) {
-            Path log = data.resolve("log-" + group.name());
+            Path log = node.data().resolve("log-" + group.name());
             try {
                 if (Files.isDirectory(log) && Migration.isNeeded(new ReadOnlyDisk(log, bytes -> {}))) {
                     found.add(
@@ -82,8 +80,8 @@ final class FileChecks {
 
     private void checkSpace() throws IOException {
         Set<FileStore> disks = new HashSet<>();
-        for (String name : List.of("", "data", "log", "cache")) {
-            Path folder = node.home().resolve(name);
+        Path home = node.home();
+        for (Path folder : List.of(home, node.data(), home.resolve("log"), home.resolve("cache"))) {
             long free = folder.toFile().getUsableSpace();
             if (free < LEAST_SPACE_BYTES
                     && folder.toFile().getTotalSpace() > 0
@@ -106,11 +104,10 @@ final class FileChecks {
     }
 
     /** Checks the settings of a group as a container does. */
-    static Optional<Finding> settings(Path home, CheckedNode.Group group) {
-        String[] deployed = home.resolve("deploy").toFile().list((folder, name) -> name.endsWith(".jar"));
+    static Optional<Finding> settings(CheckedNode node, CheckedNode.Group group) {
+        String[] deployed = node.home().resolve("deploy").toFile().list((folder, name) -> name.endsWith(".jar"));
         return refusal(group.file(), () -> {
-            GroupSettings settings =
-                    GroupConfiguration.read(GroupConfiguration.atStart(group.settings(), home.resolve("data")));
+            GroupSettings settings = GroupConfiguration.read(GroupConfiguration.atStart(group.settings(), node.data()));
             // Only a running container can load the modules in deploy/.
             if (deployed == null || deployed.length == 0) {
                 JvmNodeFactory.check(settings);

@@ -57,7 +57,7 @@ final class NetworkChecks {
         for (CheckedNode.Group group : node.groups()) {
             CheckedNode.Port port = node.transports().get(group.transport());
             // A running container reports invalid settings itself.
-            Optional<Finding> invalid = node.runs() ? Optional.empty() : FileChecks.settings(node.home(), group);
+            Optional<Finding> invalid = node.runs() ? Optional.empty() : FileChecks.settings(node, group);
             invalid.ifPresent(found::add);
             if (port != null && invalid.isEmpty()) {
                 probe(group, port);

@@ -267,13 +267,17 @@ class DoctorTest {
     }
 
     @Test
-    void unreachable_first_seed_is_not_reported_for_a_node_that_has_a_log() throws Exception {
+    void node_with_a_damaged_log_in_another_data_directory_does_not_need_the_first_seed() throws Exception {
         String own = freeAddress();
         node(own, freeAddress(), own);
-        Files.createDirectories(home.resolve("data/log-main"));
-        Files.createFile(home.resolve("data/log-main/000001-000001.snapshot"));
+        Files.writeString(home.resolve("etc/container.properties"), "consort.data = elsewhere");
+        Path log = Files.createDirectories(home.resolve("elsewhere/log-main"));
+        Files.createFile(log.resolve("000001-000001.snapshot"));
 
-        assertEquals("", findings());
+        List<String> found = findings().lines().toList();
+
+        assertEquals(1, found.size(), found::toString);
+        assertTrue(found.get(0).startsWith(log + " can't be read"), found::toString);
     }
 
     @Test
