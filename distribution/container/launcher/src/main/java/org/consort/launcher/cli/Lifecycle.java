@@ -64,10 +64,11 @@ record Lifecycle(Path base, Path home) {
     int start(Duration wait) throws IOException {
         HomeFolders.prepare(base, home);
         long logged = log().length();
+        long began = System.nanoTime();
         long pid = startUnlessRunning(wait);
         int code = CommandException.FAILED;
         try {
-            code = awaitStart(pid, wait, System.out);
+            code = awaitStart(pid, wait.minusNanos(System.nanoTime() - began), System.out);
         } finally {
             // Report a full disk here, because the container cannot even log why it fails. The threshold is the same as
             // in 'consort doctor'.
