@@ -4,11 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import org.consort.internal.osgi.ConfigurationText;
+import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.HomeFolders;
-import org.consort.launcher.client.TextFile;
 
 /**
  * The folders of one container.
@@ -69,13 +67,7 @@ record ContainerHome(Path base, Path folder) {
             throw new IOException("cannot read " + path
                     + ": is this the home of a container? 'bin/consort start --home DIR' creates one");
         }
-        ConfigurationText text = new ConfigurationText(
-                TextFile.read(path), name -> settings.getOrDefault(name, System.getProperty(name)));
-        Optional<String> mistake = text.mistake();
-        if (mistake.isPresent()) {
-            throw new IOException(path + " " + mistake.get());
-        }
-        settings.putAll(text.values());
+        settings.putAll(new EtcFolder(folder).frameworkValues(settings));
         return settings;
     }
 }

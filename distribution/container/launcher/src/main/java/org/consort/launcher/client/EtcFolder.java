@@ -54,15 +54,25 @@ public record EtcFolder(Path home) {
         return parse(folder().resolve(FRAMEWORK), systemVariables());
     }
 
-    /** Returns the data directory of a container that is started from here. */
-    public Path dataDirectory() throws IOException {
-        ConfigurationText framework = framework();
+    /**
+     * Returns the values of {@code container.properties}, which may use these variables and the system properties.
+     *
+     * @throws IOException if the file can't be read, or has a mistake
+     */
+    public Map<String, String> frameworkValues(Map<String, String> variables) throws IOException {
+        ConfigurationText framework = parse(folder().resolve(FRAMEWORK), variables);
         Optional<String> mistake = framework.mistake();
         if (mistake.isPresent()) {
             throw new IOException(folder().resolve(FRAMEWORK) + " " + mistake.get());
         }
-        String option = systemVariables().getOrDefault(DATA, System.getProperty(DATA, "data"));
-        return home.resolve(framework.values().getOrDefault(DATA, option));
+        return framework.values();
+    }
+
+    /** Returns the data directory of a container that is started from here. */
+    public Path dataDirectory() throws IOException {
+        Map<String, String> variables = systemVariables();
+        String option = variables.getOrDefault(DATA, System.getProperty(DATA, "data"));
+        return home.resolve(frameworkValues(variables).getOrDefault(DATA, option));
     }
 
     private Map<String, String> systemVariables() throws IOException {

@@ -21,6 +21,7 @@ public record SavedStates(Path home) {
         if (!socket.isListening() || !(socket.get("/v1/groups").get("groups") instanceof List<?> groups)) {
             return;
         }
+        String root = containerRoot();
         long neededBytes = 0;
         for (Object each : groups) {
             String group = String.valueOf(((Map<?, ?>) each).get("name"));
@@ -28,13 +29,13 @@ public record SavedStates(Path home) {
                     && all.get("stop.bytes") instanceof String bytes
                     && !bytes.equals("0")) {
                 neededBytes += Long.parseLong(bytes);
-                checkRoom(group, Path.of(String.valueOf(all.get("stop.directory"))), neededBytes);
+                checkRoom(group, root, Path.of(String.valueOf(all.get("stop.directory"))), neededBytes);
             }
         }
     }
 
-    private void checkRoom(String group, Path folder, long neededBytes) throws IOException {
-        Path seen = Path.of(containerRoot() + folder);
+    private void checkRoom(String group, String root, Path folder, long neededBytes) throws IOException {
+        Path seen = Path.of(root + folder);
         try {
             // The folder is not created here, because root may run this command for another user's container.
             Path existing = Files.exists(seen) ? seen : seen.resolve("..").normalize();

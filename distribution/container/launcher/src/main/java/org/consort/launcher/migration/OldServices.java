@@ -48,10 +48,10 @@ final class OldServices implements StateMachine {
 
     @Override
     public void restore(InputStream stream) throws IOException {
-        ByteReader in = ByteReader.of(stream.readAllBytes());
-        if (in.getInt() != FORMAT) {
+        if (!isOld(stream)) {
             throw new IOException(NOT_OLD);
         }
+        ByteReader in = ByteReader.of(stream.readAllBytes());
         for (OldService service : in.getList(Integer.MAX_VALUE, OldService::read)) {
             services.put(service.descriptor().name(), service);
         }
