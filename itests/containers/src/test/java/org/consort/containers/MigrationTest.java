@@ -17,6 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import org.consort.Node;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.Row;
 import org.consort.feature.FeatureDefinition;
 import org.consort.feature.Features;
 import org.consort.host.durable.backup.BackupFile;
@@ -145,6 +148,23 @@ class MigrationTest extends FrozenLogFixture {
                         IOException.class, () -> migrate(log(), Set.of(), export, NODES.resolveSibling(LOG)))
                 .getMessage();
         assertTrue(refusal.contains("different groups"), refusal);
+    }
+
+    @Test
+    void log_without_services_opens_with_and_without_a_conversion() throws IOException {
+        Path old = NODES.resolveSibling("without-services");
+        Path converted = data.resolve("converted");
+        copy(old, log());
+        migrate(converted.resolve(data.relativize(log())), Set.of(), old);
+
+        for (Path folder : List.of(data, converted)) {
+            try (Node node = start(folder)) {
+                Row row =
+                        join(node).get(Database.class).get("t", Key.of("first")).orElseThrow();
+                assertEquals("three", row.text());
+                assertEquals(7371021617254405L, row.revision());
+            }
+        }
     }
 
     @Test
