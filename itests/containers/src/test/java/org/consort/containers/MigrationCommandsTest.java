@@ -24,6 +24,14 @@ class MigrationCommandsTest {
     }
 
     @Test
+    void log_without_services_is_recognized_by_its_security_level() throws Exception {
+        ConsortScript.program("log", "verify", FORMATS.resolve("fd3a8460/encrypted-without-services"))
+                .run()
+                .expect(0)
+                .prints("consort migrate");
+    }
+
+    @Test
     void converted_backup_has_the_time_of_the_old_file() throws Exception {
         String taken = "2020-02-03T04:05:06Z";
         Path old = Files.copy(FORMATS.resolve("fd3a8460/backup"), folder.resolve("old"));

@@ -37,6 +37,9 @@ public final class Migration {
 
     private static final String SERVICES = "services";
 
+    /** In format 1, the name of a stack's transport includes the security level. */
+    private static final String TRANSPORT_WITH_SECURITY = ".*\\+(authenticated|encrypted)(:.*)?";
+
     /** The target of the entries that have been applied already. No model has it, so members skip them. */
     private static final int APPLIED = Entries.hash("services of format 1");
 
@@ -58,7 +61,8 @@ public final class Migration {
     }
 
     /**
-     * Returns true if a node would refuse the log in this directory until it is converted.
+     * Returns true if the log in this directory shows that it has format 1. A log of a group without services and
+     * without security shows no format.
      *
      * @throws IOException if a snapshot can't be read
      */
@@ -71,10 +75,13 @@ public final class Migration {
         };
         for (String file : log.names()) {
             if (file.matches("\\d+-\\d+\\.snapshot")) {
-                SnapshotFile.read(log, file, in -> GroupSnapshot.read(in, check));
+                GroupSnapshot.Head head = SnapshotFile.read(log, file, in -> GroupSnapshot.read(in, check));
+                if (isOld.get() || head.stack().transport().matches(TRANSPORT_WITH_SECURITY)) {
+                    return true;
+                }
             }
         }
-        return isOld.get();
+        return false;
     }
 
     /** Returns the position, among the given states, of the one that {@link #convert} converts. */
