@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -148,6 +149,31 @@ class UpgradeTest {
 
         assertFalse(upgrade.expect(0).output().contains("--force"), upgrade.output());
         shell("ps", "-ww", "-o", "args", "-p", pid()).prints("-Xms32m -Xmx321m");
+    }
+
+    @Test
+    void state_is_neither_left_behind_nor_deleted_if_the_data_directory_is_not_the_default() throws Exception {
+        Path script = installed.resolve("bin/consort");
+        Path next = copy("next");
+        consort("stop").expect(0);
+        Files.writeString(
+                installed.resolve("etc/container.properties"),
+                "consort.data = ${env:DISK:-data}\n",
+                StandardOpenOption.APPEND);
+        Program.of(script, "start").env("DISK", "disk").run().expect(1).prints("the node's state is in");
+        Files.move(installed.resolve("data"), installed.resolve("disk"));
+        Program.of(script, "start", "--wait", "60").env("DISK", "disk").run().expect(0);
+
+        consort("upgrade", next.toString()).expect(1).prints("the node's state is in");
+
+        consort("db", "get", "t", "x").expect(0).prints("kept");
+        consort("stop").expect(0);
+        consort("doctor").expect(1).prints("the node's state is in");
+        Files.move(installed.resolve("disk"), installed.resolve("lib/disk"));
+
+        consort("upgrade", next.toString()).expect(1).prints("would delete");
+
+        assertTrue(Files.exists(installed.resolve("lib/disk/log-main/owner")));
     }
 
     /**

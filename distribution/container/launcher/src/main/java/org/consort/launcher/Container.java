@@ -78,6 +78,7 @@ public final class Container {
     int run() throws IOException, BundleException, InterruptedException {
         long began = System.nanoTime();
         Map<String, String> settings = home.frameworkSettings();
+        home.useDataDirectory(settings);
         settings.forEach((name, value) -> System.getProperties().putIfAbsent(name, value));
         Framework framework = ServiceLoader.load(FrameworkFactory.class)
                 .findFirst()

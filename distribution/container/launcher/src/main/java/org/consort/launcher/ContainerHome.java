@@ -5,8 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consort.launcher.client.DataLocation;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.HomeFolders;
+import org.osgi.framework.Constants;
 
 /**
  * The folders of one container.
@@ -68,6 +70,18 @@ record ContainerHome(Path base, Path folder) {
                     + ": is this the home of a container? 'bin/consort start --home DIR' creates one");
         }
         settings.putAll(new EtcFolder(folder).frameworkValues(settings));
+        if (!settings.getOrDefault(Constants.FRAMEWORK_BEGINNING_STARTLEVEL, "").matches("\\d{1,9}")) {
+            throw new IOException(path + " must set " + Constants.FRAMEWORK_BEGINNING_STARTLEVEL
+                    + " to a number: compare it with the file in the distribution's archive");
+        }
         return settings;
+    }
+
+    /** Records the data directory of these settings, or throws if the node's state is in another one. */
+    void useDataDirectory(Map<String, String> settings) throws IOException {
+        Path data = new EtcFolder(folder).dataDirectory(settings);
+        DataLocation location = new DataLocation(folder);
+        location.check(data);
+        location.record(data);
     }
 }

@@ -2,11 +2,13 @@ package org.consort.launcher.cli;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -44,8 +46,8 @@ final class Installation implements Closeable {
     private final Deque<List<Path>> moves = new ArrayDeque<>();
 
     /**
-     * Prepares a work folder for the installation. Throws if the current user cannot install a version, or if an
-     * earlier upgrade did not finish.
+     * Prepares a work folder for the installation. Throws if the current user cannot install a version, if an earlier
+     * upgrade did not finish, or if the installation would delete a node's data.
      */
     Installation(Path base, Optional<Path> link) throws IOException {
         this.base = base;
@@ -63,8 +65,31 @@ final class Installation implements Closeable {
             throw new IOException("an earlier upgrade did not finish, and " + old
                     + " contains the previous version: move its files back if you need them, then delete " + work);
         }
+        if (link.isEmpty()) {
+            refuseToReplaceData(base);
+        }
         HomeFolders.delete(work);
         Files.createDirectory(work, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    private static void refuseToReplaceData(Path base) throws IOException {
+        for (Path part : HomeFolders.list(base)) {
+            if (REPLACED.contains(part.getFileName().toString())) {
+                try (Stream<Path> logs = Files.find(part, Integer.MAX_VALUE, Installation::isLog)) {
+                    Optional<Path> log = logs.findFirst();
+                    if (log.isPresent()) {
+                        throw new IOException("an upgrade would delete " + log.get()
+                                + ": stop that node, and move its home or its data directory out of " + part);
+                    }
+                } catch (UncheckedIOException e) {
+                    throw new IOException("cannot check " + part + " for a node's data: " + e.getCause(), e);
+                }
+            }
+        }
+    }
+
+    private static boolean isLog(Path path, BasicFileAttributes attributes) {
+        return attributes.isDirectory() && path.getFileName().toString().startsWith("log-");
     }
 
     /** Unpacks an archive or copies a folder, without changing the installed version. */

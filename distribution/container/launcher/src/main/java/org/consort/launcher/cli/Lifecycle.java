@@ -24,6 +24,7 @@ import org.consort.commands.Json;
 import org.consort.internal.ClientConnection;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
+import org.consort.launcher.client.DataLocation;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.HomeFolders;
@@ -125,7 +126,7 @@ record Lifecycle(Path base, Path home) {
         System.out.println("waiting for pid " + pid + ", which is stopping");
         if (!ContainerProcess.await(wait, () -> !ContainerProcess.isAlive(pid))) {
             throw new IOException(
-                    "pid " + pid + " is still stopping, so nothing was started: try again, or use --wait");
+                    "pid " + pid + " is still stopping, so nothing was started: try again, or use a longer --wait");
         }
     }
 
@@ -160,7 +161,7 @@ record Lifecycle(Path base, Path home) {
         }
         stop(force, drops);
         if (drops) {
-            SavedStates.drop(new EtcFolder(home).dataDirectory());
+            SavedStates.drop(new DataLocation(home).inUse());
         }
     }
 
@@ -249,7 +250,9 @@ record Lifecycle(Path base, Path home) {
             throw new CommandException(
                     CommandException.ERROR,
                     "pid " + pid + " is running in " + home
-                            + ", but its shell is not available: it may still be starting; see " + log() + " and "
+                            + ", but its shell is not available: "
+                            + (HandOver.isStopping(home) ? "it is stopping" : "it may still be starting") + "; see "
+                            + log() + " and "
                             + home.resolve("log/console.log"));
         }
         return socket;

@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.consort.commands.CommandException;
@@ -167,7 +169,10 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
     private boolean install(
             Installation installation, Optional<ProcessHandle> restarted, boolean wasHealthy, Duration wait)
             throws IOException, InterruptedException {
-        Optional<String> options = restarted.flatMap(ContainerProcess::environmentOptions);
+        Map<String, String> earlier =
+                restarted.map(ContainerProcess::environment).orElse(Map.of());
+        Map<String, String> options = new HashMap<>(earlier);
+        options.keySet().removeIf(name -> !name.equals("CONSORT_OPTS") || System.getenv(name) != null);
         if (restarted.isPresent()) {
             new Lifecycle(base, home).stop(line.has("--force"), false);
         }
@@ -185,14 +190,14 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
                 new Lifecycle(base, home).stop(true, false);
             }
             installation.undo();
-            if (restarted.isPresent()) {
-                start(base, wait, options);
-            }
-            throw new IOException("the upgrade failed, and the old version was restored", e);
+            // The old version gets all its variables back, because the new one may have failed for lack of one.
+            boolean isDown = restarted.isPresent() && start(base, wait, earlier) == Start.FAILED;
+            throw new IOException(
+                    "the upgrade failed, and the old version was restored" + (isDown ? ", but does not start" : ""), e);
         }
     }
 
-    private Start start(Path distribution, Duration wait, Optional<String> options)
+    private Start start(Path distribution, Duration wait, Map<String, String> variables)
             throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
                         distribution + "/bin/consort",
@@ -202,7 +207,7 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
                         "--wait",
                         wait.toMillis() + "ms")
                 .redirectErrorStream(true);
-        options.ifPresent(earlier -> builder.environment().putIfAbsent("CONSORT_OPTS", earlier));
+        builder.environment().putAll(variables);
         System.out.println("starting in " + home + ", and waiting for at most " + wait.toSeconds() + " s");
         long began = System.nanoTime();
         Process process = builder.start();

@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Starts and finds the process of a container. */
@@ -76,15 +78,12 @@ public final class ContainerProcess {
         return words(saved + " " + System.getenv().getOrDefault("CONSORT_OPTS", ""));
     }
 
-    /**
-     * Returns the {@code CONSORT_OPTS} of a running container, or empty if the variable is not set or the operating
-     * system does not reveal it.
-     */
-    public static Optional<String> environmentOptions(ProcessHandle container) {
+    /** Returns the environment variables of a running container, or none if the operating system hides them. */
+    public static Map<String, String> environment(ProcessHandle container) {
         return Stream.of(readProc(container.pid(), "environ").orElse("").split("\0"))
-                .filter(variable -> variable.startsWith("CONSORT_OPTS="))
-                .map(variable -> variable.split("=", 2)[1])
-                .findFirst();
+                .map(variable -> variable.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first));
     }
 
     /** Returns true if the container's process was started with the {@link #SUPERVISED_OPTION}. */

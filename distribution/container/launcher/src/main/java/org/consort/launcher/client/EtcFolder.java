@@ -71,8 +71,14 @@ public record EtcFolder(Path home) {
     /** Returns the data directory of a container that is started from here. */
     public Path dataDirectory() throws IOException {
         Map<String, String> variables = systemVariables();
-        String option = variables.getOrDefault(DATA, System.getProperty(DATA, "data"));
-        return home.resolve(frameworkValues(variables).getOrDefault(DATA, option));
+        variables.putAll(frameworkValues(variables));
+        return dataDirectory(variables);
+    }
+
+    /** Returns the data directory of a container with these properties of the framework. */
+    public Path dataDirectory(Map<String, String> framework) {
+        return home.resolve(framework.getOrDefault(DATA, System.getProperty(DATA, "data")))
+                .normalize();
     }
 
     private Map<String, String> systemVariables() throws IOException {

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import org.consort.host.admission.discovery.Discovery;
 import org.consort.host.base.runtime.JvmEnvironment;
 import org.consort.host.kernel.context.SeedSources;
+import org.consort.launcher.client.DataLocation;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.node.GroupConfiguration;
 import org.consort.spi.Settings;
@@ -141,15 +142,12 @@ record CheckedNode(
      * first seed.
      */
     boolean hasState(Group group) {
-        String[] files = data.resolve("log-" + group.name())
-                .toFile()
-                .list((folder, name) -> name.matches(".*\\.snapshot|saved-.*|backup"));
-        return files != null && files.length > 0;
+        return DataLocation.hasState(data.resolve("log-" + group.name()));
     }
 
-    private static Path dataDirectory(EtcFolder etc) {
+    private static Path dataDirectory(EtcFolder etc, boolean runs) {
         try {
-            return etc.dataDirectory();
+            return runs ? new DataLocation(etc.home()).inUse() : etc.dataDirectory();
         } catch (IOException e) {
             // Assume the default here, because FileChecks reports the mistake in container.properties.
             return etc.home().resolve("data");
@@ -174,7 +172,7 @@ record CheckedNode(
 
     static CheckedNode of(Path home, Optional<ProcessHandle> process) throws IOException {
         EtcFolder etc = new EtcFolder(home);
-        Path data = dataDirectory(etc);
+        Path data = dataDirectory(etc, process.isPresent());
         List<Group> groups = new ArrayList<>();
         for (String file : etc.startingWith("org.consort.group-")) {
             Map<String, String> settings = new TreeMap<>(withLastStack(etc.read(file), data));

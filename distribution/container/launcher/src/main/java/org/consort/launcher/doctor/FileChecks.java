@@ -24,6 +24,7 @@ import org.consort.internal.PrivateFile;
 import org.consort.internal.TokenFile;
 import org.consort.internal.osgi.ConfigurationText;
 import org.consort.launcher.client.ContainerProcess;
+import org.consort.launcher.client.DataLocation;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.migration.Migration;
 import org.consort.node.GroupConfiguration;
@@ -55,10 +56,20 @@ final class FileChecks {
         files.secrets();
         files.loopback();
         files.checkClock();
-        if (!node.runs()) {
+        // A mistake in the files may hide which directory the next start would use.
+        if (!node.runs() && files.found.isEmpty()) {
+            files.checkDataLocation();
             files.checkLogs();
         }
         return files.found;
+    }
+
+    private void checkDataLocation() {
+        try {
+            new DataLocation(node.home()).check(node.data());
+        } catch (IOException e) {
+            found.add(new Finding(String.valueOf(e.getMessage()), "see 'Files' in docs/reference/configuration.md"));
+        }
     }
 
     private void checkLogs() {
@@ -81,7 +92,12 @@ final class FileChecks {
     private void checkSpace() throws IOException {
         Set<FileStore> disks = new HashSet<>();
         Path home = node.home();
-        for (Path folder : List.of(home, node.data(), home.resolve("log"), home.resolve("cache"))) {
+        // The first start creates the data directory.
+        Path data = node.data();
+        while (!Files.exists(data) && data.getParent() != null) {
+            data = data.getParent();
+        }
+        for (Path folder : List.of(home, data, home.resolve("log"), home.resolve("cache"))) {
             long free = folder.toFile().getUsableSpace();
             if (free < LEAST_SPACE_BYTES
                     && folder.toFile().getTotalSpace() > 0
@@ -97,6 +113,9 @@ final class FileChecks {
     static List<Finding> unreadable(Path home) throws IOException {
         EtcFolder etc = new EtcFolder(home);
         List<Finding> found = new ArrayList<>();
+        if (!Files.exists(home.resolve("etc/container.properties"))) {
+            found.add(new Finding("etc/container.properties is missing", "copy it from the distribution's archive"));
+        }
         for (String pid : etc.startingWith("org.consort.")) {
             checkSyntax("etc/" + pid + ".cfg", () -> etc.text(pid)).ifPresent(found::add);
         }

@@ -14,6 +14,7 @@ import org.consort.Group;
 import org.consort.commands.CommandException;
 import org.consort.commands.Json;
 import org.consort.launcher.client.AdminSocket;
+import org.consort.launcher.client.HandOver;
 
 /** The problems that a running container reports, with remedies. */
 final class RunningChecks {
@@ -63,6 +64,9 @@ final class RunningChecks {
 
     /** Asks the container of a home for its status. */
     static List<Finding> of(Path home) {
+        if (HandOver.isStopping(home)) {
+            return List.of(new Finding("the container is stopping", "wait; 'consort stop' shows what it waits for"));
+        }
         ByteArrayOutputStream status = new ByteArrayOutputStream();
         try {
             new AdminSocket(home).status("--json", Duration.ZERO, status);
