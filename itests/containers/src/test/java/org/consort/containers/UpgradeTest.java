@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the in-place upgrade of an unpacked distribution that is also the node's home. */
 @Tag("full")
@@ -169,11 +171,17 @@ class UpgradeTest {
         consort("db", "get", "t", "x").expect(0).prints("kept");
         consort("stop").expect(0);
         consort("doctor").expect(1).prints("the node's state is in");
+        consort("stop", "--drop-state").expect(1).prints("the node's state is in");
         Files.move(installed.resolve("disk"), installed.resolve("lib/disk"));
 
         consort("upgrade", next.toString()).expect(1).prints("would delete");
 
-        assertTrue(Files.exists(installed.resolve("lib/disk/log-main/owner")));
+        Files.move(installed.resolve("lib/disk"), installed.resolve("disk"));
+        consort("create", "--home", installed.resolve("bin/home").toString()).expect(0);
+
+        consort("upgrade", next.toString()).expect(1).prints("would delete " + installed.resolve("bin/home"));
+
+        assertTrue(Files.exists(installed.resolve("disk/log-main/owner")));
     }
 
     /**
@@ -252,11 +260,12 @@ class UpgradeTest {
         assertServes(VERSION.replace('-', '.'));
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"quorum", "database"})
     @Tag("soak")
-    void upgrade_to_a_version_without_the_groups_protocol_is_rolled_back() throws Exception {
+    void upgrade_to_a_version_without_a_module_of_the_group_is_rolled_back(String module) throws Exception {
         Path next = next();
-        Files.delete(next.resolve("bundles/3/consort-quorum-99.0.0.jar"));
+        Files.delete(next.resolve("bundles/3/consort-" + module + "-99.0.0.jar"));
 
         consort("upgrade", next.toString(), "--wait", "30").expect(1).prints("restoring the old version");
 

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.HomeFolders;
 
 /**
@@ -75,11 +75,11 @@ final class Installation implements Closeable {
     private static void refuseToReplaceData(Path base) throws IOException {
         for (Path part : HomeFolders.list(base)) {
             if (REPLACED.contains(part.getFileName().toString())) {
-                try (Stream<Path> logs = Files.find(part, Integer.MAX_VALUE, Installation::isLog)) {
-                    Optional<Path> log = logs.findFirst();
-                    if (log.isPresent()) {
-                        throw new IOException("an upgrade would delete " + log.get()
-                                + ": stop that node, and move its home or its data directory out of " + part);
+                try (Stream<Path> files = Files.walk(part)) {
+                    Optional<Path> data = files.filter(Installation::isData).findFirst();
+                    if (data.isPresent()) {
+                        throw new IOException("an upgrade would delete " + data.get() + ": move it out of " + part
+                                + ", after you have stopped any node that uses it");
                     }
                 } catch (UncheckedIOException e) {
                     throw new IOException("cannot check " + part + " for a node's data: " + e.getCause(), e);
@@ -88,8 +88,12 @@ final class Installation implements Closeable {
         }
     }
 
-    private static boolean isLog(Path path, BasicFileAttributes attributes) {
-        return attributes.isDirectory() && path.getFileName().toString().startsWith("log-");
+    /** Returns true for a home, the folder of a group in a data directory, or a backup. */
+    private static boolean isData(Path path) {
+        String name = String.valueOf(path.getFileName());
+        return Files.isDirectory(path)
+                ? new EtcFolder(path).exists() || name.startsWith("log-")
+                : name.endsWith(".backup");
     }
 
     /** Unpacks an archive or copies a folder, without changing the installed version. */

@@ -159,9 +159,14 @@ record Lifecycle(Path base, Path home) {
         if (!force && !drops) {
             new SavedStates(home).refuseIfUnableToSave();
         }
+        boolean wasRunning = ContainerProcess.in(home).isPresent();
         stop(force, drops);
         if (drops) {
-            SavedStates.drop(new DataLocation(home).inUse());
+            DataLocation location = new DataLocation(home);
+            // The record of a stopped home may be a copy, and name the directory of another node.
+            Path data = wasRunning ? location.inUse() : new EtcFolder(home).dataDirectory();
+            location.check(data);
+            SavedStates.drop(data);
         }
     }
 

@@ -40,7 +40,8 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
      * and then waits until an operator adds the module.
      */
     private static final Pattern MISSING_MODULE = Pattern.compile("(?m)^problem: .* waits for the .*; this node has "
-            + "|can't bootstrap the group without protocol '|waits for protocol '|the group runs on protocol '");
+            + "|can't bootstrap the group without protocol '|waits for protocol '|the group runs on protocol '"
+            + "|the group has model '");
 
     /** The result of starting the container. */
     private enum Start {
