@@ -109,8 +109,17 @@ enum IoBackend {
                 : Map.of();
     }
 
-    Class<? extends ServerChannel> serverChannel() {
-        return this == EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    ServerChannel newServerChannel() {
+        if (this == EPOLL) {
+            return new EpollServerSocketChannel();
+        }
+        return new NioServerSocketChannel() {
+            /** Netty would close the port for good if the heap is full while it accepts a connection. */
+            @Override
+            protected boolean closeOnReadError(Throwable cause) {
+                return !isActive();
+            }
+        };
     }
 
     Class<? extends SocketChannel> clientChannel() {

@@ -43,7 +43,7 @@ final class TcpListener {
         context.settings().io().timeouts(true).forEach(bootstrap::childOption);
         ChannelFuture binding = bootstrap
                 .group(loop)
-                .channel(context.settings().io().serverChannel())
+                .channelFactory(context.settings().io()::newServerChannel)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
