@@ -138,7 +138,13 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     }
 
     ServerChannel newServerChannel() {
-        NioServerSocketChannel server = new NioServerSocketChannel();
+        NioServerSocketChannel server = new NioServerSocketChannel() {
+            /** Netty would close the port for good if the heap is full while it accepts a connection. */
+            @Override
+            protected boolean closeOnReadError(Throwable cause) {
+                return !isActive();
+            }
+        };
         server.pipeline().addLast(this);
         listening = Optional.of(server);
         server.closeFuture().addListener(done -> {

@@ -4,7 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -45,6 +50,43 @@ class FullHeapTest {
         });
 
         assertEquals(Optional.of(error), BrokenClasses.first());
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Netty's allocators still return the deprecated type of handle.
+    void port_stays_open_if_the_heap_is_full_while_it_accepts() throws Exception {
+        CountDownLatch served = new CountDownLatch(2);
+        PortSharing port = new PortSharing(
+                EtcdSettings.of(Map.of(), Path.of("")),
+                client -> CompletableFuture.completedFuture(true),
+                peer -> true,
+                () -> false,
+                connection -> served.countDown());
+        Threads threads = Threads.start();
+        try {
+            ServerChannel server = port.newServerChannel();
+            RecvByteBufAllocator real = server.config().getRecvByteBufAllocator();
+            server.config().setRecvByteBufAllocator(() -> new RecvByteBufAllocator.DelegatingHandle(real.newHandle()) {
+                @Override
+                public boolean continueReading() {
+                    throw new OutOfMemoryError("planted");
+                }
+            });
+            threads.loop().register(server).sync();
+            InetAddress host = InetAddress.getLoopbackAddress();
+            server.bind(new InetSocketAddress(host, 0)).sync();
+            int number = ((InetSocketAddress) server.localAddress()).getPort();
+
+            try (Socket first = new Socket(host, number);
+                    Socket second = new Socket(host, number)) {
+                first.getOutputStream().write(new byte[Integer.BYTES]);
+                second.getOutputStream().write(new byte[Integer.BYTES]);
+
+                assertTrue(served.await(20, TimeUnit.SECONDS));
+            }
+        } finally {
+            threads.stop();
+        }
     }
 
     @Test
