@@ -197,7 +197,7 @@ public final class BackupCommands {
                 errors.println(
                         "consort: the file 'owner' is missing, so no node starts with this log. It can still be exported");
             }
-            if (Files.isDirectory(path) && Migration.isNeeded(new ReadOnlyDisk(path, readBytes::addAndGet))) {
+            if (Files.isDirectory(path) && Migration.isNeeded(saved.snapshot())) {
                 errors.println(
                         "consort: this log has format 1: convert it, or an export of it, with 'consort migrate'");
             }

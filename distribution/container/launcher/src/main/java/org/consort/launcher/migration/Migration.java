@@ -67,21 +67,29 @@ public final class Migration {
      * @throws IOException if a snapshot can't be read
      */
     public static boolean isNeeded(Disk log) throws IOException {
+        for (String file : log.names()) {
+            if (file.matches("\\d+-\\d+\\.snapshot") && isNeeded(use -> SnapshotFile.read(log, file, use))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Like {@link #isNeeded(Disk)}, but looks only at one snapshot of a log. */
+    public static boolean isNeeded(SavedState.Source snapshot) throws IOException {
         AtomicBoolean isOld = new AtomicBoolean();
         GroupSnapshot.ModelReader check = (model, part) -> {
             if (model.equals(SERVICES) && OldServices.isOld(part)) {
                 isOld.set(true);
             }
         };
-        for (String file : log.names()) {
-            if (file.matches("\\d+-\\d+\\.snapshot")) {
-                GroupSnapshot.Head head = SnapshotFile.read(log, file, in -> GroupSnapshot.read(in, check));
-                if (isOld.get() || head.stack().transport().matches(TRANSPORT_WITH_SECURITY)) {
-                    return true;
-                }
+        snapshot.read(in -> {
+            if (GroupSnapshot.read(in, check).stack().transport().matches(TRANSPORT_WITH_SECURITY)) {
+                isOld.set(true);
             }
-        }
-        return false;
+            return isOld;
+        });
+        return isOld.get();
     }
 
     /** Returns the position, among the given states, of the one that {@link #convert} converts. */
