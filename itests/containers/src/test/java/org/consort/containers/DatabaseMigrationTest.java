@@ -71,7 +71,7 @@ class DatabaseMigrationTest {
 
         create("refused");
 
-        assertRefused("would now drop 'map.empty'");
+        assertRefused("would drop table 'map.empty'");
     }
 
     @Test
@@ -152,6 +152,28 @@ class DatabaseMigrationTest {
         tick(10);
 
         assertEquals(0, database().tables().get("t").rows());
+        assertConverts();
+    }
+
+    @Test
+    void row_that_gets_a_new_time_to_live_before_an_outage_is_reported_is_converted() throws IOException {
+        transaction(List.of(put(1, 1_000)));
+        transaction(List.of(put(1, 1_000)));
+        report(revision(), 700);
+        tick(12);
+
+        assertEquals(0, database().tables().get("t").rows());
+        assertConverts();
+    }
+
+    @Test
+    void transaction_that_comes_too_late_without_a_dropped_table_is_converted() throws IOException {
+        long since = revision();
+        append(putOne("t", 1));
+        append(request(12).putLong(revision()));
+        transaction(List.of(ifUnchanged(since), put(2, 0)));
+
+        assertTrue(database().oldestRevision() > since);
         assertConverts();
     }
 

@@ -32,6 +32,16 @@ class MigrationCommandsTest {
     }
 
     @Test
+    void log_whose_results_depend_on_its_unknown_format_is_not_exported() throws Exception {
+        Path export = folder.resolve("export");
+
+        ConsortScript.program("log", "export", FORMATS.resolve("fd3a8460/at-the-table-limit"), "--to", export)
+                .run()
+                .expect(1)
+                .prints("does not show its format");
+    }
+
+    @Test
     void converted_backup_has_the_time_of_the_old_file() throws Exception {
         String taken = "2020-02-03T04:05:06Z";
         Path old = Files.copy(FORMATS.resolve("fd3a8460/backup"), folder.resolve("old"));

@@ -3,12 +3,16 @@ package org.consort.database.machine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.database.Database;
+import org.consort.internal.FormatOneRules;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.osgi.service.component.annotations.Component;
 
 /**
@@ -16,7 +20,7 @@ import org.osgi.service.component.annotations.Component;
  * or from the class path.
  */
 @Component(service = ModelFactory.class, property = "consort.abstraction=" + DatabaseFactory.NAME)
-public final class DatabaseFactory implements ModelFactory {
+public final class DatabaseFactory implements ModelFactory, FormatOneRules {
 
     /** The model's name. */
     static final String NAME = "database";
@@ -49,6 +53,11 @@ public final class DatabaseFactory implements ModelFactory {
     @Override
     public int requiredLevel(ByteBuffer payload) {
         return RequestCodec.requiredLevel(payload);
+    }
+
+    @Override
+    public StateMachine checkingMachine(Model model, StateMachineContext context, Consumer<String> differences) {
+        return new FormatOneCheck((DatabaseStateMachine) model.machine(context), differences);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.ByteReader;
@@ -50,6 +51,10 @@ final class ExpiringRows {
 
     int size() {
         return rows.size();
+    }
+
+    Stream<RowVersion> all() {
+        return rows.stream();
     }
 
     void add(RowVersion row) {

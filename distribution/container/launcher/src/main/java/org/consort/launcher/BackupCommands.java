@@ -39,6 +39,7 @@ import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.JvmDisk;
 import org.consort.host.base.runtime.PrivateDirectory;
 import org.consort.host.durable.backup.BackupFile;
+import org.consort.host.durable.backup.FormatOne;
 import org.consort.host.durable.backup.OfflineLog;
 import org.consort.host.durable.backup.OfflineModel;
 import org.consort.host.durable.backup.ReadOnlyDisk;
@@ -181,9 +182,8 @@ public final class BackupCommands {
             throw new IllegalArgumentException("expected verify, dump or export, and --to only with export");
         }
         try (FileChannel unused = lockLog(path)) {
-            SavedState all = Files.isDirectory(path)
-                    ? OfflineLog.read(new ReadOnlyDisk(path, readBytes::addAndGet))
-                    : readBackup(path);
+            Disk log = new ReadOnlyDisk(path, readBytes::addAndGet);
+            SavedState all = Files.isDirectory(path) ? OfflineLog.read(log) : readBackup(path);
             SavedState saved = line.value("--until")
                     .map(BackupCommands::index)
                     .map(all::until)
@@ -193,13 +193,17 @@ public final class BackupCommands {
                         "consort: this log does not show whether the entries after index " + saved.committedIndex()
                                 + " were committed. They are included, because they may have been acknowledged");
             }
-            if (Files.isDirectory(path) && LogOwner.isMissing(new ReadOnlyDisk(path, bytes -> {}))) {
+            if (Files.isDirectory(path) && LogOwner.isMissing(log)) {
                 errors.println(
                         "consort: the file 'owner' is missing, so no node starts with this log. It can still be exported");
             }
             if (Files.isDirectory(path) && Migration.isNeeded(saved.snapshot())) {
                 errors.println(
                         "consort: this log has format 1: convert it, or an export of it, with 'consort migrate'");
+            }
+            // An export has format 2, so no node would check its entries.
+            if (Files.isDirectory(path) && verb.equals("export") && FormatOne.isPossible(log, saved.head())) {
+                FormatOne.check(log, saved, OfflineModel.factory(Database.class));
             }
             if (verb.equals("verify")) {
                 out.println("no damage found: " + describe(saved));

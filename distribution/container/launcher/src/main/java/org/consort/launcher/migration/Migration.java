@@ -9,13 +9,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.database.Database;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.wire.Entries;
 import org.consort.host.durable.backup.BackupFile;
 import org.consort.host.durable.backup.BackupLabel;
+import org.consort.host.durable.backup.FormatOne;
 import org.consort.host.durable.backup.OfflineModel;
 import org.consort.host.durable.backup.SavedState;
 import org.consort.host.durable.storage.SnapshotFile;
@@ -30,15 +33,12 @@ import org.consort.spi.protocol.UndeliveredTail;
 
 /**
  * Converts a saved state of format 1. Only the model {@code services} needs work: its entries are applied here, by the
- * old rules, and the result takes the place of its snapshot. All other models read their old snapshots and entries.
- * {@link DatabaseCheck} refuses the few entries whose results have changed.
+ * old rules, and the result takes the place of its snapshot. All other models read their old snapshots and entries. The
+ * few entries of the database whose results have changed are refused.
  */
 public final class Migration {
 
     private static final String SERVICES = "services";
-
-    /** In format 1, the name of a stack's transport includes the security level. */
-    private static final String TRANSPORT_WITH_SECURITY = ".*\\+(authenticated|encrypted)(:.*)?";
 
     /** The target of the entries that have been applied already. No model has it, so members skip them. */
     private static final int APPLIED = Entries.hash("services of format 1");
@@ -62,7 +62,7 @@ public final class Migration {
 
     /**
      * Returns true if the log in this directory shows that it has format 1. A log of a group without services and
-     * without security shows no format.
+     * without security shows no format: see {@link FormatOne}.
      *
      * @throws IOException if a snapshot can't be read
      */
@@ -84,7 +84,7 @@ public final class Migration {
             }
         };
         snapshot.read(in -> {
-            if (GroupSnapshot.read(in, check).stack().transport().matches(TRANSPORT_WITH_SECURITY)) {
+            if (FormatOne.isShownBy(GroupSnapshot.read(in, check))) {
                 isOld.set(true);
             }
             return isOld;
@@ -117,7 +117,12 @@ public final class Migration {
                     + " replicas had it: also name the log of a node that ran them until the end, or give them up"
                     + " with --drop-service NAME");
         }
-        DatabaseCheck.run(latest);
+        Optional<String> difference = FormatOne.difference(latest, OfflineModel.factory(Database.class));
+        if (difference.isPresent()) {
+            throw new IOException("nothing was converted, because " + difference.get() + ". Start the group from this"
+                    + " data with the version that wrote it, take a backup at each node while nothing writes, and"
+                    + " convert those backups");
+        }
         BackupLabel label = latest.label().orElse(new BackupLabel(Instant.now(), true, ""));
         BackupFile.write(
                 latest.group(),

@@ -19,4 +19,9 @@ public final class UnknownFormatException extends IOException {
         super(what + " has format '" + found + "', but this version of Consort reads '" + supported
                 + "': use the version that wrote it. If no version did, its header is damaged");
     }
+
+    /** Creates an exception with a message that advises the operator what to do. */
+    public UnknownFormatException(String message) {
+        super(message);
+    }
 }

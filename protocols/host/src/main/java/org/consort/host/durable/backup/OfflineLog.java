@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.Delivery;
@@ -48,6 +49,11 @@ public final class OfflineLog {
      * @throws IOException if the log is damaged, or there is no log
      */
     public static SavedState read(Disk disk) throws IOException {
+        return read(disk, OfflineLog::onClassPath);
+    }
+
+    /** Like {@link #read(Disk)}, but finds the protocols by their type with the given function. */
+    public static SavedState read(Disk disk, Function<String, Optional<ProtocolFactory>> protocols) throws IOException {
         Optional<EpochLogFiles> log = LogFiles.read(disk);
         if (log.isEmpty()) {
             throw new IOException(
@@ -64,7 +70,12 @@ public final class OfflineLog {
             for (int i = 0; i < epochs.size(); i++) {
                 Optional<EpochBoundary> next =
                         i + 1 < epochs.size() ? Optional.of(epochs.get(i + 1).start()) : Optional.empty();
-                committedIndex = readEpoch(epochs.get(i), next, tail);
+                String type = epochs.get(i).start().stack().protocol();
+                ProtocolFactory factory = protocols
+                        .apply(type)
+                        .orElseThrow(() -> new IOException(
+                                "the log was written by protocol '" + type + "', which is not installed"));
+                committedIndex = readEpoch(factory, epochs.get(i), next, tail);
                 next.ifPresent(boundary -> epochEnds.add(boundary.lastIndex()));
             }
         } catch (MalformedException e) {
@@ -90,7 +101,8 @@ public final class OfflineLog {
      *
      * @param next the start of the next epoch; empty for the last epoch, whose uncommitted entries are appended too
      */
-    private static long readEpoch(EpochRecords epoch, Optional<EpochBoundary> next, List<UndeliveredTail.Entry> tail)
+    private static long readEpoch(
+            ProtocolFactory factory, EpochRecords epoch, Optional<EpochBoundary> next, List<UndeliveredTail.Entry> tail)
             throws IOException {
         EpochBoundary start = epoch.start();
         // No peer answers the instance, so it does not matter which voter it acts as.
@@ -99,8 +111,8 @@ public final class OfflineLog {
                 start.lastIndex(), next.map(EpochBoundary::lastIndex).orElse(Long.MAX_VALUE));
         // The instance is not closed, because the tail still references its slabs. They are on the heap, so nothing
         // leaks.
-        DurableProtocol protocol = (DurableProtocol) factory(start.stack().protocol())
-                .create(new Settings("the log", start.stack().settings()), self, deliveries);
+        DurableProtocol protocol = (DurableProtocol)
+                factory.create(new Settings("the log", start.stack().settings()), self, deliveries);
         epoch.replay(protocol::recovered);
         protocol.resume(
                 new EpochStart(start.epoch(), start.view(), start.lastIndex() + 1, List.of(), false, VoterSet.NONE),
@@ -131,13 +143,11 @@ public final class OfflineLog {
         return name.group(1);
     }
 
-    private static ProtocolFactory factory(String type) throws IOException {
+    private static Optional<ProtocolFactory> onClassPath(String type) {
         return ServiceLoader.load(ProtocolFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .filter(factory -> factory.type().equals(type))
-                .findFirst()
-                .orElseThrow(() ->
-                        new IOException("the log was written by protocol '" + type + "', which is not installed"));
+                .findFirst();
     }
 
     /** A protocol context that only collects the blocks and views that the protocol delivers as committed. */

@@ -41,31 +41,32 @@ public final class OfflineModel {
      * Only local reads work, and nothing expires.
      */
     public static <T> T load(SavedState saved, Class<T> type) throws IOException {
-        return load(saved, type, (api, machine) -> machine);
+        return type.cast(load(saved, factory(type), Model::machine).api());
     }
 
-    /**
-     * Like {@link #load(SavedState, Class)}, but passes the snapshot, the entries and the views to the state machine
-     * that {@code wrapper} returns for the model's API and its own state machine.
-     */
-    public static <T> T load(SavedState saved, Class<T> type, BiFunction<T, StateMachine, StateMachine> wrapper)
-            throws IOException {
-        ModelFactory factory = ServiceLoader.load(ModelFactory.class).stream()
+    /** Finds the model with the given API type on the class path. */
+    public static ModelFactory factory(Class<?> type) throws IOException {
+        return ServiceLoader.load(ModelFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .filter(each -> each.type() == type)
                 .findFirst()
                 .orElseThrow(() -> new IOException("no installed model provides " + type.getName()));
+    }
+
+    /** Creates a model, and loads the saved state into the state machine that {@code machine} returns for it. */
+    static Model load(
+            SavedState saved, ModelFactory factory, BiFunction<Model, StateMachineContext, StateMachine> machine)
+            throws IOException {
         GroupSnapshot.Head head = saved.head();
         // The stub pretends to be an active member, because a model serves reads only at a member.
         Group group = stub(
                 Group.class,
                 Map.of("name", saved.group(), "self", head.view().oldest().id(), "state", Group.State.ACTIVE));
         Model model = factory.create(new Settings(factory.name(), Map.of()), group);
-        StateMachine machine =
-                model.machine(stub(StateMachineContext.class, Map.of("group", group, "memory", MemoryBudget.NOMINAL)));
-        T api = type.cast(model.api());
-        replay(saved, factory.name(), ModelVersion.of(factory), wrapper.apply(api, machine));
-        return api;
+        StateMachineContext context =
+                stub(StateMachineContext.class, Map.of("group", group, "memory", MemoryBudget.NOMINAL));
+        replay(saved, factory.name(), ModelVersion.of(factory), machine.apply(model, context));
+        return model;
     }
 
     /** Gives a state machine the snapshot of the model with this name, and applies the later entries and views. */

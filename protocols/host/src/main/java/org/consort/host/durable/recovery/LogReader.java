@@ -2,15 +2,19 @@ package org.consort.host.durable.recovery;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.consort.Group.Condition.Kind;
+import org.consort.VersionLevel;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.UnknownFormatException;
+import org.consort.host.durable.backup.FormatOne;
+import org.consort.host.durable.backup.OfflineLog;
 import org.consort.host.durable.backup.StateLoader;
 import org.consort.host.durable.storage.CorruptLogException;
 import org.consort.host.durable.storage.EpochBoundary;
@@ -23,12 +27,16 @@ import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.LogApplier;
+import org.consort.host.kernel.log.VersionLevels;
+import org.consort.host.kernel.modules.GroupModules;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
 import org.consort.host.retained.SavedCopy;
+import org.consort.internal.FormatOneRules;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Timelines;
+import org.consort.spi.model.ModelFactory;
 import org.slf4j.Logger;
 
 /**
@@ -178,7 +186,36 @@ final class LogReader {
     private Found found(EpochLogFiles files) throws IOException {
         SnapshotFile.Checked snapshot = SnapshotFile.check(storage.disk(), files.snapshotFile());
         GroupSnapshot.Head head = snapshot.read(GroupSnapshot::readHead);
-        return new Found(files, snapshot, files.epochs(EpochBoundary.of(head)), LogApplier.originOf(head));
+        Found found = new Found(files, snapshot, files.epochs(EpochBoundary.of(head)), LogApplier.originOf(head));
+        if (FormatOne.isShownBy(head)) {
+            throw new UnknownFormatException("the log in " + storage.disk().where()
+                    + " has format 1: convert it with 'consort migrate', and then move the old files away");
+        } else if (FormatOne.isPossible(storage.disk(), head)) {
+            checkEntries(found, VersionLevels.of(head));
+        }
+        return found;
+    }
+
+    /**
+     * Refuses a log that may have format 1, or marks it as one of format 2. While a module is missing, the node applies
+     * no entry, so the check is left to a later incarnation.
+     */
+    private void checkEntries(Found log, VersionLevels levels) throws IOException {
+        GroupModules modules = context.group().modules();
+        Map<String, ModelFactory> models = modules.installedModels();
+        if (log.epochs().stream()
+                        .anyMatch(epoch -> context.group()
+                                .isLogUnreadable(epoch.start().stack().protocol()))
+                || !levels.all().keySet().stream()
+                        .allMatch(name -> name.equals(VersionLevel.HOST) || models.containsKey(name))) {
+            return;
+        }
+        for (ModelFactory model : models.values()) {
+            if (model instanceof FormatOneRules && levels.has(model.name())) {
+                FormatOne.check(storage.disk(), OfflineLog.read(storage.disk(), modules::protocol), model);
+            }
+        }
+        LogFiles.touch(storage.disk(), LogFiles.FORMAT);
     }
 
     /**

@@ -27,6 +27,9 @@ public final class LogFiles {
     /** The name of an empty marker file that exists if the group was forced to continue with another node's log. */
     public static final String ABANDONED = "abandoned";
 
+    /** The name of an empty marker file that shows that the log does not have format 1, whose bytes may be the same. */
+    public static final String FORMAT = "format-2";
+
     /** Prefix of the names of files that are no longer part of a log. */
     public static final String ASIDE = "aside-";
 
@@ -84,6 +87,7 @@ public final class LogFiles {
      */
     static void dropAll(Disk disk) throws IOException {
         disk.delete(MARK);
+        disk.delete(FORMAT);
         disk.forceNames();
         // Deletes the oldest first, because a node that was left with only an older log would vote in the next epoch as
         // if it had never taken part in it.
@@ -102,6 +106,7 @@ public final class LogFiles {
     /** Marks that a log exists. From now on, missing snapshots indicate corruption. */
     static void mark(Disk disk) throws IOException {
         touch(disk, MARK);
+        touch(disk, FORMAT);
         dropFirstLog(disk);
     }
 
