@@ -186,9 +186,13 @@ public final class EtcdServer implements AutoCloseable {
 
     /** Returns what has stopped working for good, if anything. May be called from any thread. */
     Optional<String> failure() {
-        return checks.isDone() && !isClosing.get()
-                ? Optional.of("its periodic checks have ended")
-                : BrokenClasses.first().map(error -> "a class can't be used (" + error.getMessage() + ")");
+        // Asks isClosing last, because a close sets it first.
+        if (checks.isDone() && !isClosing.get()) {
+            return Optional.of("its periodic checks have ended");
+        } else if (!port.isOpen() && !isClosing.get()) {
+            return Optional.of("its port has closed");
+        }
+        return BrokenClasses.first().map(error -> "a class can't be used (" + error.getMessage() + ")");
     }
 
     List<Group.Condition> certificateConditions() {

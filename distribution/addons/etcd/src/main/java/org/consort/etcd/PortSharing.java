@@ -137,6 +137,11 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         listening.ifPresent(server -> server.config().setAutoRead(true));
     }
 
+    /** Returns true if the port accepts connections. May be called from any thread. */
+    boolean isOpen() {
+        return listening.filter(Channel::isOpen).isPresent();
+    }
+
     ServerChannel newServerChannel() {
         NioServerSocketChannel server = new NioServerSocketChannel() {
             /** Netty would close the port for good if the heap is full while it accepts a connection. */

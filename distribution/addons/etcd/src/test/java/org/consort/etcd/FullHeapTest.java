@@ -1,6 +1,7 @@
 package org.consort.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -84,6 +85,9 @@ class FullHeapTest {
 
                 assertTrue(served.await(20, TimeUnit.SECONDS));
             }
+            assertTrue(port.isOpen());
+            server.close().sync();
+            assertFalse(port.isOpen());
         } finally {
             threads.stop();
         }
