@@ -182,13 +182,17 @@ class ScriptFilesTest {
         shell("""
                 cp -R dist next
                 touch next/lib/consort-launcher.jar next/secrets next/tokens
-                echo mine | tee dist/secrets dist/tokens
+                echo mine | tee dist/secrets dist/tokens dist/lib/driver.jar
                 rm dist/etc/org.consort.http.cfg
+                consort upgrade next
                 consort upgrade next
                 """).expect(0);
 
         assertFalse(Files.exists(folder.resolve("dist/etc/org.consort.http.cfg")));
-        assertEquals("mine\nmine\n", shell("cat dist/secrets dist/tokens").output());
+        assertEquals(
+                "mine\n".repeat(3),
+                shell("cat dist/secrets dist/tokens dist/replaced-*/lib/driver.jar")
+                        .output());
         shell("mkdir -p dist/.upgrade/old/lib; consort upgrade next").expect(1).prints("did not finish");
     }
 
@@ -214,9 +218,10 @@ class ScriptFilesTest {
                         .output());
     }
 
-    @Test
-    void upgrade_does_not_switch_the_symlink_if_the_distribution_is_also_a_home() throws Exception {
-        shell("cp -R dist next; mv dist old; ln -s old dist; mkdir dist/data; consort upgrade next; readlink dist")
+    @ParameterizedTest
+    @ValueSource(strings = {"mkdir dist/data", "consort create --home dist/nodes/a", "mkdir -p dist/state/log-main"})
+    void upgrade_does_not_switch_the_symlink_if_the_distribution_has_a_nodes_data(String data) throws Exception {
+        shell("cp -R dist next; mv dist old; ln -s old dist; " + data + "; consort upgrade next; readlink dist")
                 .expect(0)
                 .prints("\nold\n");
     }

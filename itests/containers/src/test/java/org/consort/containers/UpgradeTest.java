@@ -174,12 +174,12 @@ class UpgradeTest {
         consort("stop", "--drop-state").expect(1).prints("the node's state is in");
         Files.move(installed.resolve("disk"), installed.resolve("lib/disk"));
 
-        consort("upgrade", next.toString()).expect(1).prints("would delete");
+        consort("upgrade", next.toString()).expect(1).prints("away from its node");
 
         Files.move(installed.resolve("lib/disk"), installed.resolve("disk"));
         consort("create", "--home", installed.resolve("bin/home").toString()).expect(0);
 
-        consort("upgrade", next.toString()).expect(1).prints("would delete " + installed.resolve("bin/home"));
+        consort("upgrade", next.toString()).expect(1).prints("would take " + installed.resolve("bin/home"));
 
         assertTrue(Files.exists(installed.resolve("disk/log-main/owner")));
     }

@@ -23,12 +23,13 @@ import org.consort.launcher.client.HomeFolders;
 /**
  * Installs a new version of the distribution, and can undo the installation until this object is closed. If there is a
  * symbolic link to the distribution, the new version gets a folder next to the old one, and the link is switched.
- * Otherwise the files are replaced in place. After such a replacement, this process can use only the jars that it had
- * already opened.
+ * Otherwise the files are replaced in place. The old files are never deleted, because the operator may have added some.
+ * After such a replacement, this process can use only the jars that it had already opened.
  */
 final class Installation implements Closeable {
 
     private static final String LAUNCHER = "lib/consort-launcher.jar";
+    private static final String OLD_PREFIX = "replaced-";
     private static final Set<String> KEPT = Set.of("etc", "deploy", "data", "log", "run", "cache", "secrets");
 
     /**
@@ -47,7 +48,7 @@ final class Installation implements Closeable {
 
     /**
      * Prepares a work folder for the installation. Throws if the current user cannot install a version, if an earlier
-     * upgrade did not finish, or if the installation would delete a node's data.
+     * upgrade did not finish, or if the installation would move a node's data.
      */
     Installation(Path base, Optional<Path> link) throws IOException {
         this.base = base;
@@ -66,34 +67,35 @@ final class Installation implements Closeable {
                     + " contains the previous version: move its files back if you need them, then delete " + work);
         }
         if (link.isEmpty()) {
-            refuseToReplaceData(base);
+            refuseToMoveData(base);
         }
         HomeFolders.delete(work);
         Files.createDirectory(work, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    private static void refuseToReplaceData(Path base) throws IOException {
+    private static void refuseToMoveData(Path base) throws IOException {
         for (Path part : HomeFolders.list(base)) {
             if (REPLACED.contains(part.getFileName().toString())) {
-                try (Stream<Path> files = Files.walk(part)) {
-                    Optional<Path> data = files.filter(Installation::isData).findFirst();
-                    if (data.isPresent()) {
-                        throw new IOException("an upgrade would delete " + data.get() + ": move it out of " + part
-                                + ", after you have stopped any node that uses it");
-                    }
-                } catch (UncheckedIOException e) {
-                    throw new IOException("cannot check " + part + " for a node's data: " + e.getCause(), e);
+                Optional<Path> data = findData(part);
+                if (data.isPresent()) {
+                    throw new IOException("an upgrade would take " + data.get() + " away from its node: move it out of "
+                            + part + ", after you have stopped any node that uses it");
                 }
             }
         }
     }
 
-    /** Returns true for a home, the folder of a group in a data directory, or a backup. */
-    private static boolean isData(Path path) {
-        String name = String.valueOf(path.getFileName());
-        return Files.isDirectory(path)
-                ? new EtcFolder(path).exists() || name.startsWith("log-")
-                : name.endsWith(".backup");
+    /** Finds a home, or the folder of a group in a data directory, anywhere below the given folder. */
+    static Optional<Path> findData(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.skip(1)
+                    .filter(Files::isDirectory)
+                    .filter(path -> new EtcFolder(path).exists()
+                            || String.valueOf(path.getFileName()).startsWith("log-"))
+                    .findFirst();
+        } catch (UncheckedIOException e) {
+            throw new IOException("cannot check " + folder + " for a node's data: " + e.getCause(), e);
+        }
     }
 
     /** Unpacks an archive or copies a folder, without changing the installed version. */
@@ -134,48 +136,55 @@ final class Installation implements Closeable {
                 execute("cannot make " + part + " readable", "chmod", "-R", "a+rX", part);
             }
         }
-        Files.setPosixFilePermissions(next, Files.getPosixFilePermissions(base));
-        if (Files.getAttribute(next, "unix:uid").equals(0)) {
+        setLikeBase(next, "-Rh");
+    }
+
+    private void setLikeBase(Path folder, String chownOptions) throws IOException, InterruptedException {
+        Files.setPosixFilePermissions(folder, Files.getPosixFilePermissions(base));
+        if (Files.getAttribute(folder, "unix:uid").equals(0)) {
             String owner = Files.getAttribute(base, "unix:uid") + ":" + Files.getAttribute(base, "unix:gid");
-            execute("cannot change the owner of " + next, "chown", "-R", "-h", owner, next);
+            execute("cannot change the owner of " + folder, "chown", chownOptions, owner, folder);
         }
     }
 
     /** Replaces the old version with the unpacked version. Returns the folder of the new version. */
     Path install() throws IOException, InterruptedException {
         if (link.isPresent()) {
-            Path folder = unusedFolder();
+            Path folder = unused(base.resolveSibling("consort-" + versionOf(next)));
             move(next, folder);
             switchLink(link.get(), folder);
             return folder;
         }
-        Files.createDirectory(old);
+        setLikeBase(Files.createDirectory(old), "-h");
         for (Path part : HomeFolders.list(next)) {
             String name = part.getFileName().toString();
             Path installed = base.resolve(name);
             if (REPLACED.contains(name) && Files.exists(installed)) {
                 move(installed, old.resolve(name));
             }
-            if (!KEPT.contains(name) && !name.startsWith(".") && !Files.exists(installed)) {
+            if (!KEPT.contains(name)
+                    && !name.startsWith(".")
+                    && !name.startsWith(OLD_PREFIX)
+                    && !Files.exists(installed)) {
                 move(part, installed);
             }
         }
         return base;
     }
 
-    private Path unusedFolder() throws IOException {
-        String name;
-        try (JarFile launcher = new JarFile(next.resolve(LAUNCHER).toFile())) {
-            name = "consort-"
-                    + Optional.ofNullable(launcher.getManifest())
-                            .map(manifest ->
-                                    manifest.getMainAttributes().getValue(Attributes.Name.IMPLEMENTATION_VERSION))
-                            .filter(version -> version.matches("[\\w.+-]{1,64}"))
-                            .orElseThrow(() -> new IOException("the new " + LAUNCHER + " has no valid version"));
+    private static String versionOf(Path distribution) throws IOException {
+        try (JarFile launcher = new JarFile(distribution.resolve(LAUNCHER).toFile())) {
+            return Optional.ofNullable(launcher.getManifest())
+                    .map(manifest -> manifest.getMainAttributes().getValue(Attributes.Name.IMPLEMENTATION_VERSION))
+                    .filter(version -> version.matches("[\\w.+-]{1,64}"))
+                    .orElseThrow(() -> new IOException(launcher.getName() + " has no valid version"));
         }
-        Path folder = base.resolveSibling(name);
+    }
+
+    private static Path unused(Path wanted) {
+        Path folder = wanted;
         for (int number = 2; Files.exists(folder, LinkOption.NOFOLLOW_LINKS); number++) {
-            folder = base.resolveSibling(name + "_" + number);
+            folder = wanted.resolveSibling(wanted.getFileName() + "_" + number);
         }
         return folder;
     }
@@ -201,9 +210,9 @@ final class Installation implements Closeable {
         }
     }
 
-    /** Deletes the files that were replaced in place. If the link was switched instead, the old version is kept. */
-    void commit() throws IOException {
-        HomeFolders.delete(old);
+    /** Ends the installation, and returns the folder that has the files of the old version. */
+    Path commit() throws IOException {
+        return link.isPresent() ? base : Files.move(old, unused(base.resolve(OLD_PREFIX + versionOf(old))));
     }
 
     @Override

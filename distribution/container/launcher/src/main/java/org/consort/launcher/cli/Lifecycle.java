@@ -163,8 +163,7 @@ record Lifecycle(Path base, Path home) {
         stop(force, drops);
         if (drops) {
             DataLocation location = new DataLocation(home);
-            // The record of a stopped home may be a copy, and name the directory of another node.
-            Path data = wasRunning ? location.inUse() : new EtcFolder(home).dataDirectory();
+            Path data = location.directory(wasRunning);
             location.check(data);
             SavedStates.drop(data);
         }

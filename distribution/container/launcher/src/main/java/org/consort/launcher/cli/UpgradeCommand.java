@@ -79,8 +79,7 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
                 HandOver.refuseIfWorkIsLost(home);
             }
             boolean isFinished = install(installation, restarted, wasHealthy, wait);
-            installation.commit();
-            report(link, others);
+            report(link, installation.commit(), others);
             if (!isFinished) {
                 System.err.println("consort: the container in " + home + " is not healthy after " + wait.toSeconds()
                         + " s, and keeps running the new version. Follow it with 'consort status --watch' before you"
@@ -117,9 +116,12 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
                 return Optional.empty();
             }
         }
-        return Optional.ofNullable(System.getProperty("consort.installed"))
+        Optional<Path> link = Optional.ofNullable(System.getProperty("consort.installed"))
                 .map(Path::of)
                 .filter(Files::isSymbolicLink);
+        Optional<Path> data = link.isPresent() ? Installation.findData(base) : Optional.empty();
+        data.ifPresent(path -> System.out.println(path + " is inside the distribution, so the link is not switched"));
+        return data.isPresent() ? Optional.empty() : link;
     }
 
     /** Throws if a restart could lose a group's state. Returns whether the container is healthy. */
@@ -232,12 +234,15 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         return process.exitValue() == CommandException.ERROR ? Start.UNHEALTHY : Start.FAILED;
     }
 
-    private void report(Optional<Path> link, List<Path> others) throws IOException {
+    private void report(Optional<Path> link, Path old, List<Path> others) throws IOException {
         System.out.println("upgraded " + link.orElse(base));
         if (link.isPresent()) {
             System.out.println("It links to " + link.get().toRealPath() + " now. To go back: ln -sfn "
-                    + Lifecycle.quote(base.toString()) + " "
+                    + Lifecycle.quote(old.toString()) + " "
                     + Lifecycle.quote(link.get().toString()) + ", and restart");
+        } else {
+            System.out.println("The replaced folders are in " + old + ", with any files that you have added to them."
+                    + " Delete it when you no longer need it");
         }
         for (Path other : others) {
             boolean isSupervised = ContainerProcess.in(other)

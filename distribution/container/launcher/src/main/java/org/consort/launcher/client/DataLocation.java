@@ -13,22 +13,42 @@ public record DataLocation(Path home) {
 
     private static final String FILE = "run/data-directory";
 
-    /** Returns the directory of the running container, or of the last one, or else the configured directory. */
-    public Path inUse() throws IOException {
-        Optional<Path> last = last();
+    /** Has the mount point of the data directory, if the home is on another disk. */
+    private static final String MOUNT_FILE = "run/data-mount";
+
+    /**
+     * Returns the directory of the running container, or else the configured one. The record of a stopped home may be a
+     * copy, and name the directory of another node.
+     */
+    public Path directory(boolean isRunning) throws IOException {
+        Optional<Path> last = isRunning ? read(FILE) : Optional.empty();
         return last.isPresent() ? last.get() : new EtcFolder(home).dataDirectory();
     }
 
     /** Records the directory of a container that is starting. A path within the home stays valid if the home moves. */
     public void record(Path data) throws IOException {
-        if (!last().equals(Optional.of(data))) {
+        if (!read(FILE).equals(Optional.of(data))) {
             Files.writeString(home.resolve(FILE), String.valueOf(data.startsWith(home) ? home.relativize(data) : data));
+        }
+        Path mount = mountPointOf(data);
+        if (mountPointOf(home).startsWith(mount)) {
+            Files.deleteIfExists(home.resolve(MOUNT_FILE));
+        } else if (!read(MOUNT_FILE).equals(Optional.of(mount))) {
+            Files.writeString(home.resolve(MOUNT_FILE), mount.toString());
         }
     }
 
-    /** Throws if a container with this directory would leave the state of a group behind in the last one. */
+    /** Throws if a container with this directory would leave the state of a group behind. */
     public void check(Path data) throws IOException {
-        Path last = last().orElse(data);
+        Optional<Path> mount = read(MOUNT_FILE);
+        if (mount.isPresent()
+                && !mountPointOf(mount.get()).equals(mount.get())
+                && HomeFolders.list(data).stream().noneMatch(DataLocation::hasState)) {
+            throw new IOException("the node's data directory was on the disk at " + mount.get()
+                    + ", which is not mounted now: mount it. To start without its state, delete "
+                    + home.resolve(MOUNT_FILE));
+        }
+        Path last = read(FILE).orElse(data);
         if (last.equals(data)) {
             return;
         }
@@ -47,8 +67,22 @@ public record DataLocation(Path home) {
         return String.valueOf(log.getFileName()).startsWith("log-") && files != null && files.length > 0;
     }
 
-    private Optional<Path> last() throws IOException {
-        Path file = home.resolve(FILE);
+    /** Returns the top folder of the file system on which this path is, or would be created. */
+    private static Path mountPointOf(Path path) throws IOException {
+        Path folder = path;
+        while (!Files.exists(folder)) {
+            folder = folder.resolve("..").normalize();
+        }
+        folder = folder.toRealPath();
+        Object device = Files.getAttribute(folder, "unix:dev");
+        while (folder.getParent() != null && device.equals(Files.getAttribute(folder.getParent(), "unix:dev"))) {
+            folder = folder.getParent();
+        }
+        return folder;
+    }
+
+    private Optional<Path> read(String name) throws IOException {
+        Path file = home.resolve(name);
         return Files.exists(file) ? Optional.of(home.resolve(Files.readString(file))) : Optional.empty();
     }
 }

@@ -147,7 +147,7 @@ record CheckedNode(
 
     private static Path dataDirectory(EtcFolder etc, boolean runs) {
         try {
-            return runs ? new DataLocation(etc.home()).inUse() : etc.dataDirectory();
+            return new DataLocation(etc.home()).directory(runs);
         } catch (IOException e) {
             // Assume the default here, because FileChecks reports the mistake in container.properties.
             return etc.home().resolve("data");

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataLocationTest {
@@ -48,14 +50,36 @@ class DataLocationTest {
 
     @Test
     void directory_in_use_is_the_recorded_one_and_moves_with_its_home() throws IOException {
-        assertEquals(home.resolve("data"), location.inUse());
+        assertEquals(home.resolve("data"), location.directory(true));
         location.record(folder.resolve("disk"));
-        assertEquals(folder.resolve("disk"), location.inUse());
+        assertEquals(folder.resolve("disk"), location.directory(true));
+
+        assertEquals(home.resolve("data"), location.directory(false));
 
         location.record(home.resolve("state"));
         Path moved = Files.move(home, folder.resolve("moved"));
 
-        assertEquals(moved.resolve("state"), new DataLocation(moved).inUse());
+        assertEquals(moved.resolve("state"), new DataLocation(moved).directory(true));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void disk_may_be_empty_but_must_be_mounted() throws IOException {
+        Path record = home.resolve("run/data-mount");
+        location.record(Path.of("/proc/consort/data"));
+        assertEquals("/proc", Files.readString(record));
+        location.check(Path.of("/proc/consort/data"));
+
+        Path data = folder.resolve("unmounted/data");
+        Files.writeString(record, data.getParent().toString());
+        String refusal =
+                assertThrows(IOException.class, () -> location.check(data)).getMessage();
+        assertTrue(refusal.contains("not mounted"), refusal);
+
+        create(data, "log-copied/backup");
+        location.check(data);
+        location.record(data);
+        assertTrue(Files.notExists(record));
     }
 
     private static void create(Path data, String name) throws IOException {
