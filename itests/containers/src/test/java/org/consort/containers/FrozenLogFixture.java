@@ -8,6 +8,7 @@ import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a durable node on a copy of a frozen log. */
@@ -26,11 +27,13 @@ abstract class FrozenLogFixture {
         return Node.start(NodeSettings.named("a").with("tcp", "port", "0").data(data));
     }
 
-    static Group join(Node node) {
-        Group group = node.join(GroupSettings.named("frozen")
-                .protocol("quorum")
-                .with("quorum.storage", "durable")
-                .with("bootstrap.delay.ms", "0"));
+    static Group join(Node node, ModelFactory... models) {
+        Group group = node.join(
+                GroupSettings.named("frozen")
+                        .protocol("quorum")
+                        .with("quorum.storage", "durable")
+                        .with("bootstrap.delay.ms", "0"),
+                models);
         group.joined().join();
         return group;
     }

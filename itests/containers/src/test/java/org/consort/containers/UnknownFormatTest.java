@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,9 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.consort.Node;
 import org.consort.database.Database;
+import org.consort.database.machine.DatabaseFactory;
+import org.consort.internal.FormatOneRules;
+import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.Test;
 
 /** Starts a node on logs of groups without services, which have the same bytes in formats 1 and 2. */
@@ -74,10 +78,25 @@ class UnknownFormatTest extends FrozenLogFixture {
         assertRefused("consort migrate");
     }
 
-    private void assertRefused(String why) {
+    @Test
+    void node_says_so_if_its_heap_is_too_small_to_read_the_log() throws IOException {
+        copy(AT_THE_LIMIT, log());
+        DatabaseFactory database = new DatabaseFactory();
+        ModelFactory withoutMemory = (ModelFactory) Proxy.newProxyInstance(
+                getClass().getClassLoader(), DatabaseFactory.class.getInterfaces(), (proxy, method, arguments) -> {
+                    if (method.getDeclaringClass() == FormatOneRules.class) {
+                        throw new OutOfMemoryError("planted");
+                    }
+                    return method.invoke(database, arguments);
+                });
+
+        assertRefused("raise -Xmx", withoutMemory);
+    }
+
+    private void assertRefused(String why, ModelFactory... models) {
         try (Node node = start(data)) {
-            String refusal =
-                    assertThrows(CompletionException.class, () -> join(node)).getMessage();
+            String refusal = assertThrows(CompletionException.class, () -> join(node, models))
+                    .getMessage();
             assertTrue(refusal.contains(why), refusal);
         }
     }

@@ -49,18 +49,18 @@ public final class OfflineLog {
      * @throws IOException if the log is damaged, or there is no log
      */
     public static SavedState read(Disk disk) throws IOException {
-        return read(disk, OfflineLog::onClassPath);
-    }
-
-    /** Like {@link #read(Disk)}, but finds the protocols by their type with the given function. */
-    public static SavedState read(Disk disk, Function<String, Optional<ProtocolFactory>> protocols) throws IOException {
         Optional<EpochLogFiles> log = LogFiles.read(disk);
         if (log.isEmpty()) {
             throw new IOException(
                     "there is no log in " + disk.where() + ": specify the directory data/log-GROUP of a durable group");
         }
+        return read(disk, log.get(), OfflineLog::onClassPath);
+    }
+
+    /** Like {@link #read(Disk)}, for files that were read already. The function finds a protocol by its type. */
+    public static SavedState read(Disk disk, EpochLogFiles files, Function<String, Optional<ProtocolFactory>> protocols)
+            throws IOException {
         String group = groupOf(disk);
-        EpochLogFiles files = log.get();
         GroupSnapshot.Head head = SnapshotFile.read(disk, files.snapshotFile(), GroupSnapshot::readHead);
         List<UndeliveredTail.Entry> tail = new ArrayList<>();
         List<Long> epochEnds = new ArrayList<>();

@@ -128,12 +128,14 @@ final class LogReader {
         } catch (CorruptLogException | UnknownFormatException e) {
             LOG.error("CONSORT-H402 group={} member={} log=refused {}", context.name(), context.self(), e.getMessage());
             context.execute(() -> context.finish(End.FAILED, String.valueOf(e.getMessage())));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             String why = "the log of this node in " + storage.disk().where() + " can't be read: " + e
                     + "; make sure that the directory is readable and writable";
             if (retained.isOnlyInMemory()) {
                 context.execute(() -> unreadable.set(why + ", and don't stop the node: it holds the group's state"));
                 retry(then);
+            } else if (e instanceof OutOfMemoryError) {
+                GroupSnapshot.failOutOfMemory(context);
             } else {
                 context.execute(() -> context.finish(End.FAILED, why + ", then start the node again"));
             }
@@ -212,7 +214,7 @@ final class LogReader {
         }
         for (ModelFactory model : models.values()) {
             if (model instanceof FormatOneRules && levels.has(model.name())) {
-                FormatOne.check(storage.disk(), OfflineLog.read(storage.disk(), modules::protocol), model);
+                FormatOne.check(storage.disk(), OfflineLog.read(storage.disk(), log.files(), modules::protocol), model);
             }
         }
         LogFiles.touch(storage.disk(), LogFiles.FORMAT);
