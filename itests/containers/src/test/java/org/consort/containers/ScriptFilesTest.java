@@ -193,6 +193,7 @@ class ScriptFilesTest {
                 "mine\n".repeat(3),
                 shell("cat dist/secrets dist/tokens dist/replaced-*/lib/driver.jar")
                         .output());
+        shell("consort upgrade dist").expect(1).prints("is the installed version");
         shell("mkdir -p dist/.upgrade/old/lib; consort upgrade next").expect(1).prints("did not finish");
     }
 

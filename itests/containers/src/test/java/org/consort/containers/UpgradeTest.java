@@ -237,6 +237,22 @@ class UpgradeTest {
     }
 
     @Test
+    void upgrade_by_root_does_not_restart_another_users_node_as_root() throws Exception {
+        assertTrue(System.getProperty("user.name").equals("root"), "only root can run a node as another user");
+        consort("stop").expect(0);
+        shell("chown", "-R", "65534", folder).expect(0);
+        Program.of("setpriv", "--reuid=65534", installed.resolve("bin/consort"), "start", "--wait", "60")
+                .env("HOME", folder)
+                .run()
+                .expect(0);
+        String before = pid();
+
+        consort("upgrade", copy("next").toString()).expect(0).prints("as the user who runs it");
+
+        assertEquals(before, pid());
+    }
+
+    @Test
     void slow_start_after_an_upgrade_does_not_cause_a_rollback() throws Exception {
         consort("upgrade", next().toString(), "--wait", "1ms").expect(2).prints("keeps running the new version");
 

@@ -112,6 +112,8 @@ final class Installation implements Closeable {
                     next,
                     "--strip-components",
                     1);
+        } else if (Files.isSameFile(source, base)) {
+            throw new IOException(source + " is the installed version: name the archive or the folder of the new one");
         } else if (link.isPresent() && Files.exists(source.resolve("data"))) {
             throw new IOException(
                     source + " is the home of a container, whose files must stay private: upgrade with the archive");

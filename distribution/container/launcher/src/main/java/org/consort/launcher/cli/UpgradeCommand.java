@@ -23,7 +23,7 @@ import org.consort.launcher.client.TrustedPaths;
 
 /**
  * Implements {@code consort upgrade}: checks the containers that run from the distribution, installs the new version,
- * and restarts the home's container unless a service manager runs it.
+ * and restarts the home's container unless a service manager or another user runs it.
  */
 record UpgradeCommand(Path base, Path home, CommandLine line) {
 
@@ -59,8 +59,11 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         if (line.operands(1).isEmpty()) {
             throw new IllegalArgumentException("ARCHIVE is missing");
         }
-        Optional<ProcessHandle> restarted =
-                ContainerProcess.in(home).filter(node -> !ContainerProcess.isSupervised(node));
+        // Another user's container is not restarted, because it would then run as this user.
+        Optional<ProcessHandle> restarted = ContainerProcess.in(home)
+                .filter(node -> !ContainerProcess.isSupervised(node))
+                .filter(node ->
+                        node.info().user().equals(ProcessHandle.current().info().user()));
         boolean wasHealthy = restarted.isPresent() && checkRestart(home);
         List<Path> others = otherHomes(restarted);
         Optional<Path> link = link(others);
@@ -249,7 +252,7 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
                     .filter(ContainerProcess::isSupervised)
                     .isPresent();
             System.out.println("The container in " + other + " still runs the old version. Restart it now"
-                    + (isSupervised ? " with its service manager" : ""));
+                    + (isSupervised ? " with its service manager" : ", as the user who runs it"));
         }
     }
 }

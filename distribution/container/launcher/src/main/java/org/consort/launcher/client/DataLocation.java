@@ -27,8 +27,12 @@ public record DataLocation(Path home) {
 
     /** Records the directory of a container that is starting. A path within the home stays valid if the home moves. */
     public void record(Path data) throws IOException {
-        if (!read(FILE).equals(Optional.of(data))) {
-            Files.writeString(home.resolve(FILE), String.valueOf(data.startsWith(home) ? home.relativize(data) : data));
+        // Links are resolved, because a link may point elsewhere at the next start.
+        Path real = Files.exists(data) ? data.toRealPath() : data;
+        Path realHome = Files.exists(data) ? home.toRealPath() : home;
+        Path recorded = real.startsWith(realHome) ? realHome.relativize(real) : real;
+        if (!read(FILE).equals(Optional.of(home.resolve(recorded)))) {
+            Files.writeString(home.resolve(FILE), recorded.toString());
         }
         Path mount = mountPointOf(data);
         if (mountPointOf(home).startsWith(mount)) {
@@ -48,6 +52,7 @@ public record DataLocation(Path home) {
                     + ", which is not mounted now: mount it. To start without its state, delete "
                     + home.resolve(MOUNT_FILE));
         }
+        HomeFolders.checkLink(data);
         Path last = read(FILE).orElse(data);
         if (last.equals(data)) {
             return;
@@ -55,7 +60,7 @@ public record DataLocation(Path home) {
         for (Path log : HomeFolders.list(last)) {
             if (hasState(log) && !hasState(data.resolve(log.getFileName()))) {
                 throw new IOException("the node's state is in " + log + ", but its data directory would now be " + data
-                        + ": correct consort.data or its variables, or move the files. To start without that state,"
+                        + ": correct consort.data, its variables or the link, or move the files. To start without that state,"
                         + " delete " + home.resolve(FILE));
             }
         }

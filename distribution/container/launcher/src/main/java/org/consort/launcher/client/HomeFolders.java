@@ -39,6 +39,14 @@ public final class HomeFolders {
         }
     }
 
+    /** Throws if the folder is a symbolic link whose target is missing. */
+    static void checkLink(Path folder) throws IOException {
+        if (Files.isSymbolicLink(folder) && Files.notExists(folder)) {
+            throw new IOException(folder + " links to " + Files.readSymbolicLink(folder)
+                    + ", which does not exist: mount its disk, or create that folder if the disk is new");
+        }
+    }
+
     /** Creates the missing folders that a container writes to. The permissions of existing folders are not changed. */
     public static void create(Path home) throws IOException {
         checkPath(home);
@@ -62,6 +70,9 @@ public final class HomeFolders {
      */
     public static void prepare(Path base, Path home) throws IOException {
         checkPath(home);
+        for (String name : PRIVATE) {
+            checkLink(home.resolve(name));
+        }
         if (new EtcFolder(home).exists()) {
             new TrustedPaths(base).checkHome(home, "--home");
         } else {

@@ -63,6 +63,24 @@ class DataLocationTest {
     }
 
     @Test
+    void link_must_lead_to_the_state() throws IOException {
+        Path data = home.resolve("link");
+        create(folder.resolve("last"), "log-main/backup");
+        location.record(Files.createSymbolicLink(data, folder.resolve("last")));
+        location.check(data);
+
+        Files.delete(data);
+        Files.createSymbolicLink(data, folder.resolve("next"));
+        String refusal =
+                assertThrows(IOException.class, () -> location.check(data)).getMessage();
+        assertTrue(refusal.contains("does not exist"), refusal);
+
+        Files.createDirectory(folder.resolve("next"));
+        refusal = assertThrows(IOException.class, () -> location.check(data)).getMessage();
+        assertTrue(refusal.contains("the node's state is in"), refusal);
+    }
+
+    @Test
     @EnabledOnOs(OS.LINUX)
     void disk_may_be_empty_but_must_be_mounted() throws IOException {
         Path record = home.resolve("run/data-mount");
