@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A {@code Disk} that is backed by a directory of the file system. The directory is created with its first file, and is
- * locked from the first use on, so that two processes never write to the same log. The operating system releases the
- * lock of a process that dies.
+ * A {@code Disk} that is backed by a directory of the file system. The directory is locked from the first use on, so
+ * that two processes never write to the same log. The operating system releases the lock of a process that dies.
  *
  * <p>A closed disk rejects all operations. A task that outlives its group, such as a slow snapshot, must neither take
  * the lock again nor change the files of the next user.
@@ -41,6 +40,7 @@ public final class JvmDisk implements Disk {
     private static final Map<Path, JvmDisk> HOLDERS = new ConcurrentHashMap<>();
 
     private final Path directory;
+    private volatile boolean mustCreate;
     private @Nullable FileChannel lock;
     private int running;
     private boolean closed;
@@ -49,9 +49,19 @@ public final class JvmDisk implements Disk {
         T run() throws IOException;
     }
 
-    /** Creates a disk that keeps its files in the given directory. */
+    /** Creates a disk that keeps its files in the given directory, which is created with its first file. */
     public JvmDisk(Path directory) {
         this.directory = directory;
+    }
+
+    /**
+     * Creates a disk that creates and locks its directory when it is first listed. Otherwise another process could fill
+     * the directory after this one has found it empty.
+     */
+    static JvmDisk owning(Path directory) {
+        JvmDisk disk = new JvmDisk(directory);
+        disk.mustCreate = true;
+        return disk;
     }
 
     @Override
@@ -60,6 +70,14 @@ public final class JvmDisk implements Disk {
     }
 
     private List<String> list() throws IOException {
+        if (mustCreate) {
+            try {
+                createIfMissing();
+            } catch (IOException e) {
+                // A group in memory can run without the directory, and the first write reports the cause.
+            }
+            mustCreate = false;
+        }
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
@@ -79,7 +97,7 @@ public final class JvmDisk implements Disk {
         return whileOpen(() -> createFile(name));
     }
 
-    private Appender createFile(String name) throws IOException {
+    private void createIfMissing() throws IOException {
         if (!Files.isDirectory(directory)) {
             PrivateDirectory.create(directory);
             Path parent = directory.toAbsolutePath().getParent();
@@ -90,6 +108,10 @@ public final class JvmDisk implements Disk {
             // taken again.
             unlock();
         }
+    }
+
+    private Appender createFile(String name) throws IOException {
+        createIfMissing();
         lock();
         Path file = directory.resolve(name);
         return new ChannelAppender(

@@ -240,7 +240,8 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public Disk disk(String group) {
-        JvmDisk disk = new JvmDisk(dataDirectory.path().resolve("log-" + group));
+        Path directory = dataDirectory.path().resolve("log-" + group);
+        JvmDisk disk = keepsFiles ? JvmDisk.owning(directory) : new JvmDisk(directory);
         disks.put(group, disk);
         return disk;
     }

@@ -13,6 +13,7 @@ import org.consort.VoterId;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.runtime.JvmDisk;
+import org.consort.host.base.runtime.JvmEnvironment;
 import org.consort.processes.Program;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,16 @@ class LogOwnerTest {
             first.close();
 
             assertEquals(List.of("lock", "one"), second.names());
+        }
+    }
+
+    @Test
+    void node_that_has_found_no_directory_keeps_a_second_node_from_filling_it() throws IOException {
+        try (JvmEnvironment first = new JvmEnvironment("a", folder, true);
+                JvmEnvironment second = new JvmEnvironment("a", folder, true)) {
+            first.disk("orders").names();
+
+            assertThrows(DiskInUseException.class, second.disk("orders")::names);
         }
     }
 
