@@ -18,9 +18,11 @@ class MigrationCommandsTest {
     private Path folder;
 
     @Test
-    void doctor_accepts_a_log_of_format_2_but_not_one_of_format_1() throws Exception {
-        homeWithLogOf("0a8d3a74e").run("doctor").expect(0);
-        homeWithLogOf("fd3a8460").run("doctor").expect(1).prints("consort migrate");
+    void doctor_accepts_a_log_of_format_2_but_not_one_that_a_node_would_refuse() throws Exception {
+        homeWith("0a8d3a74e/log-frozen").run("doctor").expect(0);
+        homeWith("fd3a8460/log-frozen").run("doctor").expect(1).prints("consort migrate");
+        homeWith("fd3a8460/without-services").run("doctor").expect(0);
+        homeWith("fd3a8460/at-the-table-limit").run("doctor").expect(1).prints("does not show its format");
     }
 
     @Test
@@ -53,11 +55,9 @@ class MigrationCommandsTest {
                 .prints(taken);
     }
 
-    private TestHome homeWithLogOf(String commit) throws Exception {
-        TestHome home = TestHome.make(folder.resolve(commit), "a").get(0);
-        FrozenLogFixture.copy(
-                FORMATS.resolve(commit).resolve(FrozenLogFixture.LOG),
-                home.folder().resolve("data/log-" + TestHome.GROUP));
+    private TestHome homeWith(String log) throws Exception {
+        TestHome home = TestHome.make(folder.resolve(log), "a").get(0);
+        FrozenLogFixture.copy(FORMATS.resolve(log), home.folder().resolve("data/log-" + TestHome.GROUP));
         return home;
     }
 }

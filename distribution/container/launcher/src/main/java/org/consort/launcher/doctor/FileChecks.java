@@ -19,6 +19,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.consort.GroupSettings;
 import org.consort.host.JvmNodeFactory;
+import org.consort.host.base.wire.UnknownFormatException;
 import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.internal.PrivateFile;
 import org.consort.internal.TokenFile;
@@ -82,6 +83,8 @@ final class FileChecks {
                                     log + " has format 1, so the node would refuse it",
                                     "convert the logs with 'consort migrate', and then move them away (docs/operations/backup.md)"));
                 }
+            } catch (UnknownFormatException e) {
+                found.add(new Finding(String.valueOf(e.getMessage()), "see docs/reference/compatibility.md"));
             } catch (IOException e) {
                 found.add(new Finding(
                         log + " can't be read: " + e.getMessage(), "see docs/operations/durable-groups.md"));

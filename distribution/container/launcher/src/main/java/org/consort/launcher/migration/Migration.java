@@ -19,6 +19,7 @@ import org.consort.host.base.wire.Entries;
 import org.consort.host.durable.backup.BackupFile;
 import org.consort.host.durable.backup.BackupLabel;
 import org.consort.host.durable.backup.FormatOne;
+import org.consort.host.durable.backup.OfflineLog;
 import org.consort.host.durable.backup.OfflineModel;
 import org.consort.host.durable.backup.SavedState;
 import org.consort.host.durable.storage.SnapshotFile;
@@ -61,21 +62,28 @@ public final class Migration {
     }
 
     /**
-     * Returns true if the log in this directory shows that it has format 1. A log of a group without services and
-     * without security shows no format: see {@link FormatOne}.
+     * Returns true if the log in this directory shows that it has format 1.
      *
-     * @throws IOException if a snapshot can't be read
+     * @throws IOException if a snapshot can't be read, or if {@link FormatOne#check} refuses the log
      */
     public static boolean isNeeded(Disk log) throws IOException {
+        boolean isUnknown = false;
         for (String file : log.names()) {
-            if (file.matches("\\d+-\\d+\\.snapshot") && isNeeded(use -> SnapshotFile.read(log, file, use))) {
-                return true;
+            if (file.matches("\\d+-\\d+\\.snapshot")) {
+                SnapshotFile.Checked snapshot = SnapshotFile.check(log, file);
+                if (isNeeded(snapshot::read)) {
+                    return true;
+                }
+                isUnknown |= FormatOne.isPossible(log, snapshot.read(GroupSnapshot::readHead));
             }
+        }
+        if (isUnknown) {
+            FormatOne.check(log, OfflineLog.read(log), OfflineModel.factory(Database.class));
         }
         return false;
     }
 
-    /** Like {@link #isNeeded(Disk)}, but looks only at one snapshot of a log. */
+    /** Returns true if this snapshot of a log shows that it has format 1. */
     public static boolean isNeeded(SavedState.Source snapshot) throws IOException {
         AtomicBoolean isOld = new AtomicBoolean();
         GroupSnapshot.ModelReader check = (model, part) -> {
