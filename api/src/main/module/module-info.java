@@ -38,6 +38,9 @@ module org.consort.api {
             org.consort.services,
             org.consort.tcp,
             org.consort.testkit;
+    exports org.consort.internal.formats to
+            org.consort.database,
+            org.consort.host;
     exports org.consort.internal.osgi to
             org.consort.etcd,
             org.consort.links,

@@ -88,7 +88,7 @@ class StableApiTest {
      * built.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"org.consort.internal", "org.consort.internal.osgi"})
+    @ValueSource(strings = {"org.consort.internal", "org.consort.internal.formats", "org.consort.internal.osgi"})
     void an_internal_package_is_exported_to_each_named_module_that_uses_it(String internal) {
         Matcher export = Pattern.compile("exports " + internal + " to([^;]+);")
                 .matcher(Repository.text(Repository.root().resolve(Module.API).resolve(DESCRIPTOR)));

@@ -177,8 +177,8 @@ class StructureTest {
         assertEquals(
                 List.of(),
                 packages(host, "Import-Package").stream()
-                        .filter(name ->
-                                !name.matches("org\\.consort(\\.internal|\\.spi|\\.spi\\.(model|protocol|transport))?"))
+                        .filter(name -> !name.matches(
+                                "org\\.consort(\\.internal(\\.formats)?|\\.spi|\\.spi\\.(model|protocol|transport))?"))
                         .toList());
         assertTrue(packages(node, "Import-Package").containsAll(packages(host, "Export-Package")));
     }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.consort.Node;
 import org.consort.database.Database;
 import org.consort.database.machine.DatabaseFactory;
-import org.consort.internal.FormatOneRules;
+import org.consort.internal.formats.FormatOneRules;
 import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.database.Database;
-import org.consort.internal.FormatOneRules;
+import org.consort.internal.formats.FormatOneRules;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;

@@ -10,7 +10,7 @@ import org.consort.host.base.wire.UnknownFormatException;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.VersionLevels;
-import org.consort.internal.FormatOneRules;
+import org.consort.internal.formats.FormatOneRules;
 import org.consort.spi.model.ModelFactory;
 
 /**

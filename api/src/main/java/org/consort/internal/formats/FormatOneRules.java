@@ -1,4 +1,4 @@
-package org.consort.internal;
+package org.consort.internal.formats;
 
 import java.util.function.Consumer;
 import org.consort.spi.model.Model;
